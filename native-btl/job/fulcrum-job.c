@@ -8,6 +8,10 @@
  * owner (owner.h) and prints a line. From then on it does not need the runtime, so the job survives a restart. It reads
  * the first frame only as the owner. Its child executes LAUNCHER, this node's fulcrum-run, which registers at SOCKET
  * and becomes the program.
+ *
+ * For the first part of a job with a job network, the words `first HOLDER` come first. The other parts have the order
+ *
+ *   part HOLDER TOOLS VARIABLE VARIABLE VARIABLE OWNER…
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -27,6 +31,7 @@
 
 #include "../self/conversation.h"
 #include "owner.h"
+#include "part.h"
 #include "relay.h"
 #include "shared_files.h"
 
@@ -34,6 +39,7 @@
 #define MAX_TEXT_BYTES (8 << 20)
 
 enum { KEY, RUNTIME, CONNECTION, LAUNCHER, SOCKET, OWNER };
+enum { HOLDER = 1, TOOLS, VARIABLES, PART_OWNER = VARIABLES + 3 };
 
 /* A growing list of texts that ends with NULL. */
 struct texts {
@@ -314,6 +320,17 @@ static void run_job(int launcher, const char *socket)
 	}
 }
 
+static _Noreturn void start_part(struct texts order)
+{
+	setsid();
+	part_enter(order.items[HOLDER]);
+	owner_become((int)order.count - PART_OWNER, order.items + PART_OWNER);
+	owner_apply_limits();
+	dprintf(STDOUT_FILENO, "%d\n", (int)getpid());
+	order.items[PART_OWNER] = NULL;
+	part_become_server(order.items[TOOLS], order.items + VARIABLES);
+}
+
 static struct texts read_order(void)
 {
 	struct texts order = {0};
@@ -327,6 +344,12 @@ static struct texts read_order(void)
 	if (length >= 0 && order.count == 4 && strcmp(order.items[1], "agent") == 0) {
 		execle(order.items[0], "fulcrum-keeper", "agent", order.items[2], order.items[3], NULL, (char *[]){NULL});
 		err(EX_OSERR, "cannot start %s", order.items[0]);
+	}
+	if (length >= 0 && order.count > PART_OWNER && strcmp(order.items[0], "part") == 0)
+		start_part(order);
+	if (length >= 0 && order.count > HOLDER && strcmp(order.items[0], "first") == 0) {
+		part_enter(order.items[HOLDER]);
+		order = (struct texts){order.items + HOLDER + 1, order.count - HOLDER - 1};
 	}
 	if (length < 0 || order.count <= OWNER || strlen(order.items[KEY]) != TLS_KEY_BYTES)
 		errx(EX_USAGE, "only the runtime uses this program; use `fulcrum run --home best`");

@@ -16,9 +16,12 @@
 #include "stand_in.h"
 #include "streams.h"
 
-#define STARTS_HERE "the job starts on this node: "
+#define EXIT_NOT_FOUND 127
 
 static char node[64];
+
+/* The start of each message about a failure. */
+static const char *outcome;
 
 bool find_program(const char *name, char path[PATH_MAX], struct stat *file)
 {
@@ -36,29 +39,32 @@ bool find_program(const char *name, char path[PATH_MAX], struct stat *file)
 }
 
 /* Connects to the node, and checks that the job would find its directory and its program there. */
-static bool prepare_node(const char *ticket, const char *program)
+static bool prepare_node(const char *ticket, const char *program, bool may_start_here)
 {
 	char host[64], port[6], token[65], directory[PATH_MAX], path[PATH_MAX];
 	int extra = streams_find_extra_descriptor();
 	struct stat file;
 
-	if (!find_program(program, path, &file))
-		return false; /* the start on this node reports the error */
+	if (!find_program(program, path, &file)) {
+		if (!may_start_here) /* otherwise, the start on this node reports the error */
+			errx(EXIT_NOT_FOUND, "%s: no such program", program);
+		return false;
+	}
 	if (sscanf(ticket, "%63s %63s %5s %64[0-9a-f]", node, host, port, token) != 4)
-		warnx(STARTS_HERE "the node has sent an unreadable answer");
+		warnx("%s: the node has sent an unreadable answer", outcome);
 	else if (extra >= 0)
-		warnx(STARTS_HERE "descriptor %d cannot reach %s; if the job does not need it, add %d>&-",
+		warnx("%s: descriptor %d cannot reach %s; if the job does not need it, add %d>&-", outcome,
 		    extra, node, extra);
 	else if (getcwd(directory, sizeof(directory)) == NULL)
-		warn(STARTS_HERE "the working directory has no path");
+		warn("%s: the working directory has no path", outcome);
 	else if (!channel_connect(host, port, token) || channel_expect(FRAME_RESULT) != 0)
-		warn(STARTS_HERE "%s has not taken the job", node);
+		warn("%s: %s has not taken the job", outcome, node);
 	else if (!channel_request(FRAME_DIRECTORY, 0, directory))
-		warn(STARTS_HERE "cannot enter the working directory %s on %s", directory, node);
+		warn("%s: cannot enter the working directory %s on %s", outcome, directory, node);
 	else if (!is_shared_directory(directory))
-		warnx(STARTS_HERE "the working directory %s is not the same directory on %s", directory, node);
+		warnx("%s: the working directory %s is not the same directory on %s", outcome, directory, node);
 	else if (!channel_request(FRAME_PROGRAM, file.st_uid, path))
-		warnx(STARTS_HERE "%s has no program %s with the same owner", node, path);
+		warnx("%s: %s has no program %s with the same owner", outcome, node, path);
 	else
 		return true;
 	return false;
@@ -107,13 +113,14 @@ static void start_job(const char *const *options, char *const *program)
 		snprintf(name, sizeof(name), "%s:%ld", node, job_pid);
 		stand_in(&start, name);
 	}
-	warn(STARTS_HERE "cannot send the job to %s", node);
+	warn("%s: cannot send the job to %s", outcome, node);
 	sigprocmask(SIG_SETMASK, &blocked, NULL);
 }
 
-void run_on_other_node(const char *ticket, const char *const *options, char *const *program)
+void run_on_other_node(const char *ticket, const char *const *options, char *const *program, bool may_start_here)
 {
-	if (prepare_node(ticket, program[0]))
+	outcome = may_start_here ? "the job starts on this node" : "the job cannot start";
+	if (prepare_node(ticket, program[0], may_start_here))
 		start_job(options, program);
 	channel_close();
 }

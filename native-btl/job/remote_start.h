@@ -16,6 +16,6 @@ bool find_program(const char *name, char path[PATH_MAX], struct stat *file);
  * ticket: "NODE HOST PORT TOKEN", from the answer of the local node
  * options: the options of fulcrum-run for the job's node; ends with NULL
  */
-void run_on_other_node(const char *ticket, const char *const *options, char *const *program);
+void run_on_other_node(const char *ticket, const char *const *options, char *const *program, bool may_start_here);
 
 #endif

@@ -10,6 +10,7 @@
 #define _GNU_SOURCE
 #include <err.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/keyctl.h>
 #include <linux/sched.h>
 #include <signal.h>
@@ -18,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <sysexits.h>
@@ -29,7 +31,8 @@
 
 /* These numbers are also in Agent.java. */
 enum { CHANNEL = 0, DATA_BYTES = 64 << 10 };
-enum { ORDER_ADDRESS = -1, ORDER_FORK = -2, ORDER_KEEP = -3, ORDER_PUMP = -4 };
+enum { ORDER_ADDRESS = -1, ORDER_FORK = -2, ORDER_KEEP = -3, ORDER_PUMP = -4, ORDER_HOLD = -5, ORDER_EXECUTE = -6 };
+enum { MAX_ARGUMENTS = 63 };
 
 /* A request. The answer has the same size, with the result in place of the number. */
 static struct message {
@@ -77,6 +80,33 @@ static __attribute__((noreturn)) void keep(pid_t first, int status_file)
 	_exit(EXIT_SUCCESS);
 }
 
+/* Keeps the namespaces and the descriptors of this process until SIGKILL. */
+static __attribute__((noreturn)) void hold(void)
+{
+	close(CHANNEL);
+	prctl(PR_SET_NAME, "fulcrum-network");
+	for (;;)
+		pause();
+}
+
+/* Each word ends with a zero byte. */
+static __attribute__((noreturn)) void execute(char *words, long count)
+{
+	char *arguments[MAX_ARGUMENTS + 1] = {NULL};
+	int nothing = open("/dev/null", O_RDWR);
+	sigset_t none;
+
+	for (long i = 0; i < count && i < MAX_ARGUMENTS; i++, words += strlen(words) + 1)
+		arguments[i] = words;
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		dup2(nothing, fd);
+	sigemptyset(&none);
+	sigprocmask(SIG_SETMASK, &none, NULL);
+	if (arguments[0] != NULL)
+		execv(arguments[0], arguments);
+	_exit(EX_OSERR);
+}
+
 static void serve(void)
 {
 	const long *a = message.arguments;
@@ -98,6 +128,10 @@ static void serve(void)
 			return;
 		if (number == ORDER_KEEP)
 			keep((pid_t)a[0], (int)a[1]);
+		if (number == ORDER_HOLD)
+			hold();
+		if (number == ORDER_EXECUTE)
+			execute((char *)a[0], a[1]);
 		if (number == ORDER_PUMP)
 			pump_run((struct pump){a[0] != 0, a[1], (pid_t)a[2], (const char *)a[3]});
 	}

@@ -7,7 +7,7 @@ ALL_CFLAGS = $(CFLAGS) $(WARN) -pthread -DFULCRUM_VERSION='"$(VERSION)"'
 
 PROGRAMS := fulcrum-run fulcrum-java fulcrum-vessel fulcrum-idler
 
-all: $(PROGRAMS:%=$(OUT)/%) $(addprefix $(OUT)/,fulcrum-job fulcrum-keeper fulcrum-mpirun fulcrum-slurm mpich-finalize.so parasite.bin usage.bin)
+all: $(PROGRAMS:%=$(OUT)/%) $(addprefix $(OUT)/,fulcrum-job fulcrum-keeper fulcrum-part fulcrum-mpirun fulcrum-slurm mpich-finalize.so parasite.bin usage.bin)
 
 $(OUT)/%: %.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
@@ -16,13 +16,16 @@ $(OUT)/%: %.c Makefile | $(OUT)
 $(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h ../self/output.h numpy_version.c numpy_version.h
 
 # fulcrum-run and fulcrum-job are the two ends of a remote start.
-JOB := $(addprefix ../job/,channel.c reader.c relay.c shared_files.c tls.c) $(wildcard ../job/*.h)
+JOB := $(addprefix ../job/,channel.c part.c reader.c relay.c shared_files.c tls.c) $(wildcard ../job/*.h)
 $(OUT)/fulcrum-run $(OUT)/fulcrum-job: LDLIBS += -lssl -lcrypto
 $(OUT)/fulcrum-run: $(addprefix ../job/,caller_node.c relay_process.c remote_start.c stand_in.c streams.c) $(JOB)
 $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
 $(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch]) Makefile | $(OUT)
+	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
+
+$(OUT)/fulcrum-part: $(wildcard ../part/*.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
 $(OUT)/fulcrum-mpirun: $(wildcard ../mpirun/*.[ch] ../openmpi/best_nodes.[ch] ../self/conversation.[ch] ../self/output.h) Makefile | $(OUT)

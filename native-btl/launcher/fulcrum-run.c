@@ -23,6 +23,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "../job/part.h"
 #include "../job/remote_start.h"
 #include "../self/conversation.h"
 #include "../self/output.h"
@@ -32,6 +33,7 @@
 #define SHORT_TIMEOUT_MILLIS 3000
 #define BUSY_PAUSE_MILLIS 200
 #define MAX_NAME_BYTES 64
+#define MAX_NODES_BYTES 16384
 #define MAX_BUSY_TRIES 300
 #define MAX_ANSWER_BYTES (64 * 1024)
 
@@ -45,6 +47,7 @@ struct options {
 	const char *cpu;  /* "portable", "native", or NULL: the node decides */
 	const char *home; /* "best", "here", "chosen" (by another node), or NULL: the node decides */
 	const char *name; /* name of the job, or NULL */
+	const char *nodes; /* the nodes of a job with a job network, their number, or NULL */
 	bool or_else_run; /* true to run the program even if no node manages it */
 	int numpy;	  /* the result of numpy_version */
 };
@@ -73,8 +76,8 @@ static void print_error(const char *format, ...)
 static void usage(FILE *to)
 {
 	fputs("usage: fulcrum-run [--portable | --native] [--best] [--no-auto] [--other-clusters]\n"
-	      "                   [--home best|here] [--name NAME] [--or-else-run] [--if-possible]\n"
-	      "                   [--] PROG [ARGS...]\n"
+	      "                   [--home best|here] [--nodes LIST|N] [--name NAME] [--or-else-run]\n"
+	      "                   [--if-possible] [--] PROG [ARGS...]\n"
 	      "Runs a program so that Fulcrum can move it to another node.\n\n"
 	      "  --portable     allow only instructions that all nodes support, by environment\n"
 	      "                 variables; the default if the nodes differ\n"
@@ -83,6 +86,8 @@ static void usage(FILE *to)
 	      "  --home best    make a remote start: the best node becomes the home;\n"
 	      "                 for scripts and make; needs a shared working directory\n"
 	      "  --home here    start the program on this node, also with run.home=best\n"
+	      "  --nodes LIST|N give the job a part on each of these nodes, or on the N best;\n"
+	      "                 mpirun and ssh reach the parts, and each part can move\n"
 	      "  --name NAME    show the job with this name in 'fulcrum jobs'\n"
 	      "  --no-auto      move the program only on request\n"
 	      "  --other-clusters  allow automatic moves to other sites\n"
@@ -98,7 +103,8 @@ static void usage(FILE *to)
 
 static bool send_request(const struct conversation *connection, const struct options *options)
 {
-	char question[320];
+	char question[MAX_NODES_BYTES + 336];
+	char nodes[MAX_NODES_BYTES + 16] = "";
 	char name[MAX_NAME_BYTES + 16] = "";
 	char home[32] = "";
 	char cpu[32] = "";
@@ -111,12 +117,14 @@ static bool send_request(const struct conversation *connection, const struct opt
 		snprintf(home, sizeof(home), ",\"home\":\"%s\"", options->home);
 	if (options->name != NULL)
 		snprintf(name, sizeof(name), ",\"name\":\"%s\"", options->name);
+	if (options->nodes != NULL)
+		snprintf(nodes, sizeof(nodes), ",\"nodes\":\"%s\"", options->nodes);
 	if (options->numpy != 0)
 		snprintf(numpy, sizeof(numpy), ",\"numpy\":%d", options->numpy);
-	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s%s%s}\n",
+	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s%s%s%s}\n",
 			  (long)getpid(), numpy,
 			  options->automatic ? "" : ",\"auto\":false", options->best ? ",\"best\":true" : "",
-			  options->other_clusters ? ",\"others\":true" : "", cpu, home, name);
+			  options->other_clusters ? ",\"others\":true" : "", cpu, home, name, nodes);
 
 	return conversation_send(connection, question, (size_t)length);
 }
@@ -178,6 +186,7 @@ static enum outcome request_registration(struct conversation *connection, const 
 	}
 	if (json_true(answer, "\"ok\"")) {
 		const char *notice = json_field(answer, "\"notice\"");
+		bool is_first_part = json_true(answer, "\"firstPart\"");
 
 		ticket = json_field(answer, "\"ticket\"");
 		if (ticket != NULL && *ticket++ == '"')
@@ -185,6 +194,8 @@ static enum outcome request_registration(struct conversation *connection, const 
 		if (notice != NULL && *notice++ == '"')
 			print_error("%.*s", json_quoted_length(notice), notice);
 		set_environment(answer);
+		if (is_first_part)
+			part_begin_first(getenv("FULCRUM_PART_TOOLS"));
 		allow_own_node_to_trace(connection);
 		return REGISTERED;
 	}
@@ -225,7 +236,7 @@ static enum outcome register_with_node(const struct options *options)
 	return REFUSED;
 }
 
-/* Makes a remote start of the program. Returns only if the program must start on this node. */
+/* Makes a remote start of the program. Returns only if the other node has not started the program. */
 static void run_remotely(const struct options *options, char **program)
 {
 	const char *words[10] = {"--home=chosen"};
@@ -244,7 +255,7 @@ static void run_remotely(const struct options *options, char **program)
 		words[count++] = options->name;
 	}
 	words[count] = "--";
-	run_on_other_node(ticket, words, program);
+	run_on_other_node(ticket, words, program, options->nodes == NULL);
 }
 
 static bool is_elf(const char *path)
@@ -281,18 +292,18 @@ static int execute(char **program)
 	return error == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE;
 }
 
-/* Returns the name of a job, which needs no escapes in JSON. Exits if the name is invalid. */
-static const char *checked_name(const char *name)
+/* Returns the value of an option, which needs no escapes in JSON. Exits if the value is invalid. */
+static const char *checked_text(const char *option, const char *text, size_t max_bytes)
 {
-	bool valid = *name != '\0' && strlen(name) <= MAX_NAME_BYTES;
+	bool valid = *text != '\0' && strlen(text) <= max_bytes;
 
-	for (const char *at = name; *at != '\0'; at++)
+	for (const char *at = text; *at != '\0'; at++)
 		valid = valid && (unsigned char)*at >= ' ' && *at != '"' && *at != '\\';
 	if (!valid) {
-		print_error("--name takes 1 to %d bytes, without control codes, \" and \\", MAX_NAME_BYTES);
+		print_error("%s takes 1 to %zu bytes, without control codes, \" and \\", option, max_bytes);
 		exit(EXIT_USAGE);
 	}
-	return name;
+	return text;
 }
 
 /* Reads the options. Returns the index of the program in argv. Exits after --help, --version or a usage error. */
@@ -303,6 +314,7 @@ static int parse(int argc, char **argv, struct options *options)
 					      {"best", no_argument, NULL, 'b'},
 					      {"home", required_argument, NULL, 'm'},
 					      {"name", required_argument, NULL, 'j'},
+					      {"nodes", required_argument, NULL, 'l'},
 					      {"no-auto", no_argument, NULL, 'a'},
 					      {"other-clusters", no_argument, NULL, 'c'},
 					      {"or-else-run", no_argument, NULL, 'o'},
@@ -333,7 +345,10 @@ static int parse(int argc, char **argv, struct options *options)
 			}
 			break;
 		case 'j':
-			options->name = checked_name(optarg);
+			options->name = checked_text("--name", optarg, MAX_NAME_BYTES);
+			break;
+		case 'l':
+			options->nodes = checked_text("--nodes", optarg, MAX_NODES_BYTES);
 			break;
 		case 'a':
 			options->automatic = false;
@@ -358,6 +373,10 @@ static int parse(int argc, char **argv, struct options *options)
 			exit(EXIT_USAGE);
 		}
 	}
+	if (options->nodes != NULL && (options->home != NULL || options->best || options->or_else_run)) {
+		print_error("--nodes excludes --home, --best, --or-else-run and --if-possible");
+		exit(EXIT_USAGE);
+	}
 	if (optind == argc) {
 		usage(stderr);
 		exit(EXIT_USAGE);
@@ -375,6 +394,8 @@ int main(int argc, char **argv)
 	outcome = register_with_node(&options);
 	if (outcome == OTHER_HOME) {
 		run_remotely(&options, argv + program);
+		if (options.nodes != NULL)
+			return EXIT_REFUSED;
 		options.home = "here";
 		outcome = register_with_node(&options);
 	}

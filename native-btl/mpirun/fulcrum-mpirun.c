@@ -20,13 +20,16 @@ static const char *const run_flags[] = {"--best",     "--no-auto", "--other-clus
 static void usage(FILE *to)
 {
 	fputs("usage: fulcrum-mpirun [--best] [--no-auto] [--other-clusters] [--portable | --native] [--spread]\n"
-	      "                      [--or-else-run] [--mpi=NAME] [--settings] MPIRUN-OPTIONS... PROG [ARGS...]\n"
+	      "                      [--or-else-run] [--nodes LIST|N] [--mpi=NAME] [--settings]\n"
+	      "                      MPIRUN-OPTIONS... PROG [ARGS...]\n"
 	      "       fulcrum-mpirun --rank [FLAGS...] PROG [ARGS...]\n"
 	      "Runs a job of Open MPI 4.1, Open MPI 5.0 or MPICH. Fulcrum can move each rank while the other\n"
 	      "ranks continue to run.\n\n"
 	      "  --best         start each rank on the node that is best for it now\n"
 	      "  --spread       start the ranks by ssh on the nodes that are best now; these nodes become their\n"
 	      "                 home nodes. By default, the home node is this node, unless you name hosts\n"
+	      "  --nodes LIST|N start the ranks on these nodes, or on the N best, in a job network;\n"
+	      "                 the job can then give up each of its nodes\n"
 	      "  --no-auto      move ranks only on request\n"
 	      "  --other-clusters  allow automatic moves to other sites\n"
 	      "  --portable, --native\n"
@@ -138,20 +141,46 @@ static _Noreturn void become_rank(const struct launch *launch)
 	become(&command, "");
 }
 
+/* Starts a job with a job network, whose first part runs this command again without --nodes. */
+static _Noreturn void become_job(const struct launch *launch, const char *nodes)
+{
+	struct words command = {0};
+
+	if (launch->spread || launch->is_rank || has_run_flag(launch, "--best") || has_run_flag(launch, "--or-else-run"))
+		die(EXIT_USAGE, "--nodes excludes --spread, --rank, --best and --or-else-run");
+	add_word(&command, runner());
+	add_words(&command, launch->run_flags.at);
+	add_words(&command, (char *[]){"--nodes", (char *)nodes, "--", beside_this_program("fulcrum-mpirun"), NULL});
+	if (launch->mpi != NULL)
+		add_word(&command, formatted("--mpi=%s", launch->mpi->name));
+	add_words(&command, launch->run_flags.at);
+	add_words(&command, launch->arguments);
+	become(&command, "");
+}
+
 int main(int argc, char **argv)
 {
 	const char *chosen = getenv("FULCRUM_MPIRUN");
 	struct launch launch = {.mpirun = chosen == NULL || *chosen == '\0' ? "mpirun" : chosen, .version = ""};
+	const char *nodes = NULL;
 	bool only_print = false;
 	int taken = 1;
 
-	while (taken < argc && parse_option(argv[taken], &launch, &only_print))
-		taken++;
+	for (; taken < argc; taken++) {
+		if (strcmp(argv[taken], "--nodes") == 0 && taken + 1 < argc)
+			nodes = argv[++taken];
+		else if (strncmp(argv[taken], "--nodes=", strlen("--nodes=")) == 0)
+			nodes = argv[taken] + strlen("--nodes=");
+		else if (!parse_option(argv[taken], &launch, &only_print))
+			break;
+	}
 	launch.arguments = argv + taken;
 	if (taken == argc && !only_print) {
 		usage(stderr);
 		return EXIT_USAGE;
 	}
+	if (nodes != NULL && !only_print)
+		become_job(&launch, nodes);
 	if (launch.mpi == NULL)
 		recognise_mpi(&launch);
 	launch.mpi->handle_settings(&launch, only_print ? print_setting : set);

@@ -146,4 +146,7 @@ public final class Errno {
 
     /** No message of the wanted type. */
     public static final int ENOMSG = 42;
+
+    /** No such device. */
+    public static final int ENODEV = 19;
 }

@@ -687,4 +687,7 @@ public final class Nr {
 
     /** renameat2(2). */
     public static final int RENAMEAT2 = 316;
+
+    /** sethostname(2). */
+    public static final int SETHOSTNAME = 170;
 }

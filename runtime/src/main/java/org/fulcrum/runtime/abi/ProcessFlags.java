@@ -30,4 +30,10 @@ public final class ProcessFlags {
 
     /** Makes waitid(2) wait for the process of a pidfd. */
     public static final int P_PIDFD = 3;
+
+    /** A new network namespace. */
+    public static final int CLONE_NEWNET = 0x4000_0000;
+
+    /** A new namespace for the host name. */
+    public static final int CLONE_NEWUTS = 0x0400_0000;
 }

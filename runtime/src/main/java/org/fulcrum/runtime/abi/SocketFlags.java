@@ -124,4 +124,28 @@ public final class SocketFlags {
 
     /** Reports the destination of each datagram of IPv6. */
     public static final int IPV6_RECVPKTINFO = 49;
+
+    /** Ends the reading. */
+    public static final int SHUT_RD = 0;
+
+    /** A socket without a transport protocol. */
+    public static final int SOCK_RAW = 3;
+
+    /** SO_SNDBUF without the limit for users. */
+    public static final int SO_SNDBUFFORCE = 32;
+
+    /** A connection has sent its first packet. */
+    public static final int TCP_SYN_SENT = 2;
+
+    /** A connection has ended its writing, and the peer has not confirmed that. */
+    public static final int TCP_FIN_WAIT1 = 4;
+
+    /** Both ends have ended their writing, the peer first. */
+    public static final int TCP_LAST_ACK = 9;
+
+    /** Both ends have ended their writing at the same time. */
+    public static final int TCP_CLOSING = 11;
+
+    /** Counts the bytes that a connection has never sent. */
+    public static final int SIOCOUTQNSD = 0x894b;
 }

@@ -18,7 +18,6 @@ import org.fulcrum.runtime.linux.body.Body;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.SleepTimes;
-import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -192,7 +191,7 @@ final class BodyCapture {
 
         @Override
         public ProcessImage forTarget(ProcessImage actual) {
-            return Mailboxes.imageForMove(session.context().key(), actual);
+            return session.mail().imageForMove(actual);
         }
 
         @Override

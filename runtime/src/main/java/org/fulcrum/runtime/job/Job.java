@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job;
 
+import java.util.List;
 import java.util.Objects;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.platform.Numbered;
@@ -16,6 +17,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param firstStartTicks start of that process on this node, in clock ticks since boot
  * @param keeperPid pid of the job's keeper on this node; 0 at the first home, and -1 if the job has ended in storage
  * @param slurmId id of the Slurm job in whose control groups the job has started; empty for other jobs
+ * @param parts all parts, if this job is one part of a job with a job network; else empty
  */
 public record Job(
         @Numbered(1) String id,
@@ -28,16 +30,76 @@ public record Job(
         @Numbered(8) int firstPid,
         @Numbered(9) long firstStartTicks,
         @Numbered(10) int keeperPid,
-        @Numbered(11) String slurmId) {
+        @Numbered(11) String slurmId,
+        @Numbered(12) List<Part> parts) {
     /** The prefix of a job that is named by its id in Slurm. */
     public static final String SLURM_PREFIX = "slurm/";
 
     /** Stands for the checkpoint directory wherever a node is expected. No node can have this name. */
     public static final String STORAGE = MoveCost.STORAGE;
 
-    /** Entries of earlier runtimes lack the last field. */
+    /** Entries of earlier runtimes lack the last fields. */
     public Job {
         slurmId = Objects.requireNonNullElse(slurmId, "");
+        parts = List.copyOf(Objects.requireNonNullElse(parts, List.of()));
+    }
+
+    /** Creates a job without a job network. */
+    public Job(
+            String id,
+            String name,
+            String command,
+            int uid,
+            String user,
+            long startedMillis,
+            long epoch,
+            int firstPid,
+            long firstStartTicks,
+            int keeperPid,
+            String slurmId) {
+        this(
+                id,
+                name,
+                command,
+                uid,
+                user,
+                startedMillis,
+                epoch,
+                firstPid,
+                firstStartTicks,
+                keeperPid,
+                slurmId,
+                List.of());
+    }
+
+    /** Returns whether this job is one part of a job with a job network. */
+    public boolean isPart() {
+        return !parts.isEmpty();
+    }
+
+    /**
+     * Returns the id of the whole job, which is also that of its first part. A further part has "p" and its position
+     * behind that id.
+     */
+    public static String wholeId(String id) {
+        return id.replaceFirst("^(j-[a-z0-9]{12})p[0-9]+$", "$1");
+    }
+
+    /** Returns the position of this part among the parts. */
+    public int position() {
+        return id.equals(wholeId(id))
+                ? 0
+                : Integer.parseInt(id.substring(wholeId(id).length() + 1));
+    }
+
+    /** Returns the id of the part at a position of the same job. */
+    public String idOfPart(int position) {
+        return wholeId(id) + (position == 0 ? "" : "p" + position);
+    }
+
+    /** Returns another part of the same job, before it has processes. */
+    public Job newPart(int position) {
+        return new Job(idOfPart(position), name, command, uid, user, startedMillis, 1, 0, 0, 0, slurmId, parts);
     }
 
     /** Returns whether the job has started in a job of Slurm. */
@@ -47,7 +109,9 @@ public record Job(
 
     /** Returns the id for messages, such as {@code j-abc} or {@code j-abc (slurm/12)}. */
     public String label() {
-        return isOfSlurm() ? id + " (" + SLURM_PREFIX + slurmId + ")" : id;
+        String own =
+                parts.size() > 1 ? wholeId(id) + "/" + parts.get(position()).name() : id;
+        return isOfSlurm() ? own + " (" + SLURM_PREFIX + slurmId + ")" : own;
     }
 
     /** Returns the name of a job for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */
@@ -57,12 +121,12 @@ public record Job(
 
     /** Returns this job as its next home sees it before the job has processes there. */
     public Job atNextHome() {
-        return new Job(id, name, command, uid, user, startedMillis, epoch + 1, 0, 0, 0, slurmId);
+        return new Job(id, name, command, uid, user, startedMillis, epoch + 1, 0, 0, 0, slurmId, parts);
     }
 
     /** Returns this job with its processes. */
     public Job withPids(int pid, long startTicks, int keeper) {
-        return new Job(id, name, command, uid, user, startedMillis, epoch, pid, startTicks, keeper, slurmId);
+        return new Job(id, name, command, uid, user, startedMillis, epoch, pid, startTicks, keeper, slurmId, parts);
     }
 
     /** Returns the name of the file that receives the output after {@code --nohup}. */

@@ -1,10 +1,14 @@
 package org.fulcrum.runtime.job;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.network.NetworkNamespace;
 import org.fulcrum.runtime.platform.JobUser;
+import org.fulcrum.runtime.platform.Vma;
 
 /**
  * The facts about a job and its move that an inventory needs.
@@ -13,6 +17,8 @@ import org.fulcrum.runtime.platform.JobUser;
  * @param mountModel a process with the mounts and the root directory that a job may have
  * @param outputName name of the file that receives the output after {@code --nohup}
  * @param relayPrefix start of the ids of new relays
+ * @param link the job network of a part
+ * @param ownsMailbox tests whether a mapping of a process is its own mailbox
  * @param standIns searches for the {@link JobParticipant#standIns}
  * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
  */
@@ -25,10 +31,17 @@ public record JobScope(
         boolean nohup,
         String outputName,
         String relayPrefix,
+        Optional<PartLink> link,
+        BiPredicate<Integer, Vma> ownsMailbox,
         Supplier<Set<Integer>> standIns,
         boolean isFrozen) {
     /** Returns whether a path is in a scratch directory. */
     public boolean isScratch(String path) {
         return scratchDirectories.stream().anyMatch(directory -> FileCalls.isIn(path, directory));
+    }
+
+    /** Returns the namespace of the job's sockets. */
+    public NetworkNamespace network() {
+        return link.map(PartLink::namespace).orElseGet(NetworkNamespace::ofNode);
     }
 }

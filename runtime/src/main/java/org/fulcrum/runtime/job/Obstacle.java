@@ -16,6 +16,7 @@ public enum Obstacle {
     LOCAL_FILE,
     MAPPING,
     MEMORY,
+    NETWORK,
     OUTSIDER,
     PID_FILE,
     PROCESS,

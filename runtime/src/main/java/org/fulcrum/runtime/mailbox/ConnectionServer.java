@@ -1,8 +1,6 @@
 package org.fulcrum.runtime.mailbox;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.function.IntFunction;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.linux.net.LocalConnection;
 import org.fulcrum.runtime.linux.net.LocalSocket;
@@ -18,18 +16,16 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionServer.class);
-    private static final String NAME = "connections"; // native-btl/dicom/connection.c contains the same text
+    static final String NAME = "connections"; // native-btl/dicom/connection.c contains the same text
     private static final int IDLE_MILLIS = 1_000;
 
-    private final String node;
-    private final IntFunction<Connections> connections;
+    private final Mailboxes mailboxes;
     private final LocalSocket socket;
     private volatile boolean closed;
 
-    ConnectionServer(String node, Path directory, IntFunction<Connections> connections) throws IOException {
-        this.node = node;
-        this.connections = connections;
-        socket = LocalSocket.listen(directory.resolve(NAME));
+    ConnectionServer(Mailboxes mailboxes) throws IOException {
+        this.mailboxes = mailboxes;
+        socket = LocalSocket.listen(mailboxes.directory().resolve(NAME));
         Thread.ofPlatform().daemon().name("connections").start(this::acceptCallers);
     }
 
@@ -55,10 +51,11 @@ final class ConnectionServer implements AutoCloseable {
         try (caller) {
             String name = caller.readLine().orElse("");
             boolean allowed = Address.parse(name.substring(0, Math.max(0, name.lastIndexOf('.'))))
-                    .filter(owner -> owner.home().equals(node)
-                            && owner.pid() == caller.peer().pid())
+                    .filter(owner -> mailboxes
+                            .owners()
+                            .isOwn(mailboxes.owners().keyOf(caller.peer().pid()), owner))
                     .isPresent();
-            if (!allowed || !connections.apply(caller.peer().uid()).give(name, caller::sendDescriptor)) {
+            if (!allowed || !mailboxes.connections(caller.peer().uid()).give(name, caller::sendDescriptor)) {
                 LOG.debug(
                         "refused to give process {} the connection {}",
                         caller.peer().pid(),

@@ -2,9 +2,9 @@ package org.fulcrum.runtime.mailbox;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.fulcrum.postal.mailbox.Address;
-import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.sys.HostUser;
 
 /**
@@ -12,11 +12,11 @@ import org.fulcrum.runtime.linux.sys.HostUser;
  * process was there when it received the path.
  *
  * @param directory directory on this node for the mailboxes of all users
- * @param key the process
  * @param uid user id of the process on its home node
  * @param owner user of this node that owns the mailboxes
+ * @param isOwn tests whether an address is that of the process
  */
-public record MailPaths(Path directory, ProcessKey key, int uid, HostUser owner) {
+public record MailPaths(Path directory, int uid, HostUser owner, Predicate<Address> isOwn) {
     private static final Pattern CONNECTION = Pattern.compile("[io][0-9]{1,4}|epoll");
 
     /** Returns the mailbox that a path names, or empty if the path does not name a mailbox of this user. */
@@ -37,15 +37,12 @@ public record MailPaths(Path directory, ProcessKey key, int uid, HostUser owner)
     public Optional<String> connection(String path) {
         return name(path).filter(name -> {
             int dot = name.lastIndexOf('.');
-            return dot > 0
-                    && CONNECTION.matcher(name.substring(dot + 1)).matches()
-                    && Address.parse(name.substring(0, dot)).isPresent()
-                    && isOwn(name);
+            return dot > 0 && CONNECTION.matcher(name.substring(dot + 1)).matches() && isOwn(name.substring(0, dot));
         });
     }
 
     private boolean isOwn(String name) {
-        return name.startsWith(key.home() + ":" + key.pid() + ":");
+        return Address.parse(name).filter(isOwn).isPresent();
     }
 
     private Optional<String> name(String path) {

@@ -4,7 +4,7 @@ package org.fulcrum.runtime.mailbox;
  * A node's answer to the question where a mailbox is.
  *
  * @param code kind of answer
- * @param node node on which the owner runs, if the code is {@link Code#ELSEWHERE}
+ * @param node node on which the owner runs, if the code is {@link Code#ELSEWHERE}; see also {@link #isDisowned}
  * @param host address of the answering node's stream port, if the code is {@link Code#HERE}
  * @param port number of this stream port
  * @param token token that opens the stream port for one stream
@@ -37,5 +37,17 @@ public record MailboxLocation(Code code, String node, String host, int port, Str
     /** Returns an answer that consists only of a code. */
     public static MailboxLocation of(Code code) {
         return new MailboxLocation(code, "", "", 0, "");
+    }
+
+    static MailboxLocation disowned(Code code, String lastKnown) {
+        return new MailboxLocation(code, lastKnown, "", 0, "");
+    }
+
+    /**
+     * Returns whether the answering node has no process with this mailbox. The owner may then have left with its job,
+     * even if the code is {@link Code#ENDED}. {@link #node} is the job's next home, or else the answering node.
+     */
+    boolean isDisowned() {
+        return code != Code.ELSEWHERE && !node.isEmpty();
     }
 }

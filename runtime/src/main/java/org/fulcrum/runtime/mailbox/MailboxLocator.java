@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.mailbox;
 
+import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
 
 /** Finds mailboxes that are not on this node. */
@@ -11,6 +13,9 @@ public interface MailboxLocator {
      */
     MailboxLocation ask(String node, MailboxQuery query) throws OperatorException;
 
-    /** Returns what this node knows about a mailbox that is not on this node, but whose owner has its home here. */
-    MailboxLocation locateFromHome(MailboxQuery query);
+    /** Returns where a process of this node runs; empty if the process is not managed. */
+    Optional<String> nodeOf(int pid);
+
+    /** Returns the nodes of the local site. */
+    List<String> siteNodes();
 }

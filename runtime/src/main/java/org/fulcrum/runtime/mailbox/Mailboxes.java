@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.postal.mailbox.MailboxException;
 import org.fulcrum.postal.mailbox.MailboxMemory;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.sys.HostUser;
 import org.fulcrum.runtime.linux.sys.HostUsers;
 import org.fulcrum.runtime.log.LogEvent;
@@ -55,10 +56,10 @@ public final class Mailboxes {
             PosixFilePermissions.fromString("rwx--x--x");
     private static final Set<PosixFilePermission> MAILBOX_PERMISSIONS = PosixFilePermissions.fromString("rw-------");
     private static final String HIDDEN_PREFIX = "+";
-    private static final String DELETED_SUFFIX = " (deleted)";
 
     private final Path directory;
     private final HostUsers users;
+    private final MailOwners owners;
     private final Map<Integer, Connections> connections = new ConcurrentHashMap<>();
     private volatile Observer observer = new Observer() {
         @Override
@@ -95,7 +96,8 @@ public final class Mailboxes {
         directory = runDirectory.resolve(DIRECTORY);
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, ROOT_DIRECTORY_PERMISSIONS);
-        removeLeftovers(node);
+        owners = new MailOwners(runDirectory, node);
+        removeLeftovers();
     }
 
     /** Sets the observer, which replaces the previous observer. */
@@ -111,6 +113,10 @@ public final class Mailboxes {
     /** Returns the users of this node that stand for the users of guests. */
     public HostUsers users() {
         return users;
+    }
+
+    MailOwners owners() {
+        return owners;
     }
 
     /** Returns the directory for the mailboxes of all users. */
@@ -135,11 +141,6 @@ public final class Mailboxes {
         return directory.resolve(Integer.toString(uid)).resolve(owner.fileName());
     }
 
-    /** Returns true if the owner's mailbox is on this node, but hidden. */
-    boolean isHidden(Address owner, int uid) {
-        return Files.exists(file(owner, uid).resolveSibling(HIDDEN_PREFIX + owner.fileName()));
-    }
-
     /** Returns the directory for the mailboxes of a user. Creates the directory if it is missing. */
     public Path userDirectory(int uid, int gid) throws IOException {
         Path path = directory.resolve(Integer.toString(uid));
@@ -156,7 +157,7 @@ public final class Mailboxes {
 
     /** Returns an object that translates the mailbox paths of a process. */
     public MailPaths mailPaths(ProcessKey key, int homeUid, HostUser owner) {
-        return new MailPaths(directory, key, homeUid, owner);
+        return new MailPaths(directory, homeUid, owner, address -> owners.isOwn(key, address));
     }
 
     private static void chown(Path file, int uid, int gid) throws IOException {
@@ -164,20 +165,41 @@ public final class Mailboxes {
         Files.setAttribute(file, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Returns the first part of a mailbox's name, which identifies the owner by home node and pid. */
-    private static String prefix(ProcessKey key) {
-        return key.home() + ":" + key.pid() + ":";
+    boolean isOwn(ProcessKey key, Vma v) {
+        return MailOwners.addressOf(v)
+                .filter(address -> owners.isOwn(key, address))
+                .isPresent();
     }
 
-    private static boolean isOwn(ProcessKey key, Vma v) {
-        return v.mailbox() && name(v).startsWith(prefix(key));
+    /** Stores whose mailbox a file is, if a process of a moved job has created the file. */
+    void findOwner(Path file) {
+        try {
+            Optional<Address> address = Address.parse(visibleName(file));
+            if (address.isPresent()) {
+                owners.findCreator(address.get(), uidOf(file));
+            }
+        } catch (IOException e) {
+            LOG.warn(LogEvent.MAILBOX_ERROR, "cannot store the owner of the mailbox {}: {}", file, e.getMessage());
+        }
     }
 
-    /** Returns the name of the mailbox that a mapping shows, without the prefix of hidden files. */
-    private static String name(Vma v) {
-        String file = v.path().substring(v.path().lastIndexOf('/') + 1);
-        String shown = file.startsWith(HIDDEN_PREFIX) ? file.substring(HIDDEN_PREFIX.length()) : file;
-        return shown.endsWith(DELETED_SUFFIX) ? shown.substring(0, shown.length() - DELETED_SUFFIX.length()) : shown;
+    private static int uidOf(Path file) {
+        return Integer.parseInt(file.getName(file.getNameCount() - 2).toString());
+    }
+
+    /** Stores the address that a guest has chosen for its mailbox. */
+    public void assignToGuest(ProcessKey key, Address address) {
+        owners.addGuest(key, address);
+    }
+
+    /** Of all mailboxes, an image has only that of its own process. */
+    private void assign(ProcessKey key, int uid, ProcessImage image) throws IOException {
+        Optional<Address> address = image.mappings().stream()
+                .flatMap(v -> MailOwners.addressOf(v).stream())
+                .min(Comparator.comparing(found -> !owners.isOwn(key, found)));
+        if (address.isPresent()) {
+            owners.add(key, uid, address.get());
+        }
     }
 
     /**
@@ -185,7 +207,7 @@ public final class Mailboxes {
      * stay on this node and are replaced by empty memory. From this empty memory, the message library of the process
      * knows that the process has moved.
      */
-    public static ProcessImage imageForMove(ProcessKey key, ProcessImage image) {
+    public ProcessImage imageForMove(ProcessKey key, ProcessImage image) {
         return image.with(image.mappings().stream()
                 .map(v -> v.mailbox() && !isOwn(key, v) ? v.asMemory() : v)
                 .toList());
@@ -204,11 +226,12 @@ public final class Mailboxes {
 
     /** Opens the mailbox again, because the process continues on this node after a cancelled move. */
     public void unseal(ProcessKey key, int uid) {
-        visibleFile(key, uid).ifPresent(file -> {
-            useMailbox(file, mailbox -> mailbox.unseal(Futex.SHARED));
-            wakeUserProcesses(file);
-            boolean unusedYes = observer.opened(file);
-        });
+        unseal(visibleFile(key, uid).stream().toList());
+    }
+
+    void unseal(List<Path> files) {
+        files.forEach(file -> useMailbox(file, mailbox -> mailbox.unseal(Futex.SHARED)));
+        announce(files);
     }
 
     /**
@@ -224,12 +247,12 @@ public final class Mailboxes {
      * process on this node may still use the old file.
      */
     public Arrival prepareArrival(ProcessKey key, ProcessImage image, int uid, int gid) throws IOException {
-        if (image.mappings().stream().anyMatch(v -> isOwn(key, v))) {
-            for (Path leftOver : listFiles(userDirectory(uid, gid), HIDDEN_PREFIX + prefix(key) + "*")) {
-                Files.deleteIfExists(leftOver);
-            }
+        assign(key, uid, image);
+        Optional<Path> leftOver = hiddenFile(key, uid);
+        if (leftOver.isPresent() && image.mappings().stream().anyMatch(v -> isOwn(key, v))) {
+            Files.deleteIfExists(leftOver.get());
         }
-        return prepareHomecoming(key, image, uid, gid);
+        return prepareHomecoming(key, imageForMove(key, image), uid, gid);
     }
 
     /**
@@ -237,11 +260,12 @@ public final class Mailboxes {
      * have the file mapped.
      */
     public Arrival prepareHomecoming(ProcessKey key, ProcessImage image, int uid, int gid) throws IOException {
+        assign(key, uid, image);
         List<Vma> mappings = new ArrayList<>();
         Set<Object> files = new HashSet<>();
         for (Vma v : image.mappings()) {
             if (isOwn(key, v)) {
-                Path file = hiddenFile(v, uid, gid);
+                Path file = createHidden(MailOwners.addressOf(v).orElseThrow(), v.offset() + v.length(), uid, gid);
                 files.add(identity(file));
                 mappings.add(v.withPath(file.toString()));
             } else {
@@ -257,14 +281,14 @@ public final class Mailboxes {
         return Objects.requireNonNull(key, "Linux has inodes");
     }
 
-    private Path hiddenFile(Vma v, int uid, int gid) throws IOException {
-        Path file = userDirectory(uid, gid).resolve(HIDDEN_PREFIX + name(v));
+    Path createHidden(Address owner, long bytes, int uid, int gid) throws IOException {
+        Path file = userDirectory(uid, gid).resolve(HIDDEN_PREFIX + owner.fileName());
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             try (FileChannel channel = FileChannel.open(
                     file,
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                     PosixFilePermissions.asFileAttribute(MAILBOX_PERMISSIONS))) {
-                SparseFile.extend(channel, v.offset() + v.length());
+                SparseFile.extend(channel, bytes);
             }
             chown(file, uid, gid);
         }
@@ -273,16 +297,28 @@ public final class Mailboxes {
 
     /** Opens the mailbox of a process that has arrived on this node, so that senders find the mailbox. */
     public void showMailbox(ProcessKey key, int uid) {
-        hiddenFile(key, uid).ifPresent(file -> {
-            Path visible = file.resolveSibling(visibleName(file));
+        show(hiddenFile(key, uid).stream().toList());
+    }
+
+    /** Opens hidden mailboxes of one user. */
+    void show(List<Path> hidden) {
+        for (Path file : hidden) {
             useMailbox(file, mailbox -> {
                 mailbox.countOwnerMove();
                 mailbox.unseal(Futex.SHARED);
             });
-            rename(file, visible);
-            wakeUserProcesses(visible);
-            boolean unusedYes = observer.opened(visible);
-        });
+            rename(file, file.resolveSibling(visibleName(file)));
+        }
+        announce(hidden.stream()
+                .map(file -> file.resolveSibling(visibleName(file)))
+                .toList());
+    }
+
+    private void announce(List<Path> opened) {
+        opened.stream().findFirst().ifPresent(Mailboxes::wakeUserProcesses);
+        for (Path file : opened) {
+            boolean unusedYes = observer.opened(file);
+        }
     }
 
     /** Hides and empties the mailbox of a process that has left its home. The deputy keeps the file. */
@@ -315,6 +351,27 @@ public final class Mailboxes {
     public void removeMailboxes(ProcessKey key, int uid) {
         visibleFile(key, uid).ifPresent(this::remove);
         hiddenFile(key, uid).ifPresent(this::remove);
+        owners.remove(key);
+    }
+
+    /** Removes the mailbox of a process of this node that has ended, and tells later senders of that end. */
+    public void removeEnded(ProcessId process, int uid) {
+        owners.depart(process, "");
+        removeMailboxes(owners.keyOf(process.pid()), uid);
+    }
+
+    /**
+     * The processes of a moved job may end before they are managed. With a hidden mailbox, only a copy has ended that
+     * never ran.
+     */
+    void removeOfEndedOwners() {
+        for (MailOwners.Owner owner : owners.ended()) {
+            ProcessKey key = owners.keyOf(owner.process().pid());
+            if (hiddenFile(key, owner.uid()).isEmpty()) {
+                owners.depart(owner.process(), "");
+            }
+            removeMailboxes(key, owner.uid());
+        }
     }
 
     /** Removes the mailbox files of a guest's body. Files of a later body of the same process are kept. */
@@ -322,6 +379,9 @@ public final class Mailboxes {
         Stream.concat(visibleFile(key, uid).stream(), hiddenFile(key, uid).stream())
                 .filter(file -> isOneOf(file, files))
                 .forEach(this::remove);
+        if (visibleFile(key, uid).or(() -> hiddenFile(key, uid)).isEmpty()) {
+            owners.remove(key);
+        }
     }
 
     private static boolean isOneOf(Path file, Set<Object> files) {
@@ -345,21 +405,17 @@ public final class Mailboxes {
     }
 
     /** Removes the files that an earlier runtime left for processes that are no longer on this node. */
-    private void removeLeftovers(String node) throws IOException {
+    private void removeLeftovers() throws IOException {
         try (DirectoryStream<Path> users = Files.newDirectoryStream(directory, Files::isDirectory)) {
             for (Path user : users) {
+                listFiles(user, "[!+]*").forEach(this::findOwner);
                 listFiles(user, "*").stream()
-                        .filter(file -> !isOwnerHere(file, node))
+                        .filter(file -> Address.parse(visibleName(file))
+                                .flatMap(owners::livingOwner)
+                                .isEmpty())
                         .forEach(this::remove);
             }
         }
-    }
-
-    private static boolean isOwnerHere(Path file, String node) {
-        return Address.parse(visibleName(file))
-                .filter(owner -> owner.home().equals(node))
-                .flatMap(owner -> ProcFs.startTime(owner.pid()).filter(ticks -> ticks == owner.start()))
-                .isPresent();
     }
 
     private static String visibleName(Path file) {
@@ -367,13 +423,19 @@ public final class Mailboxes {
         return name.startsWith(HIDDEN_PREFIX) ? name.substring(HIDDEN_PREFIX.length()) : name;
     }
 
-    private Optional<Path> visibleFile(ProcessKey key, int uid) {
-        return listFiles(directory.resolve(Integer.toString(uid)), prefix(key) + "*").stream()
-                .findFirst();
+    Optional<Path> visibleFile(ProcessKey key, int uid) {
+        return fileOf(key, uid, "");
     }
 
-    private Optional<Path> hiddenFile(ProcessKey key, int uid) {
-        return listFiles(directory.resolve(Integer.toString(uid)), HIDDEN_PREFIX + prefix(key) + "*").stream()
+    Optional<Path> hiddenFile(ProcessKey key, int uid) {
+        return fileOf(key, uid, HIDDEN_PREFIX);
+    }
+
+    private Optional<Path> fileOf(ProcessKey key, int uid, String prefix) {
+        return listFiles(directory.resolve(Integer.toString(uid)), prefix + owners.patternOf(key)).stream()
+                .filter(file -> Address.parse(visibleName(file))
+                        .filter(address -> owners.isOwn(key, address))
+                        .isPresent())
                 .findFirst();
     }
 

@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.sys.HostUsers;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.Frames;
@@ -43,6 +45,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
     private final StreamServer server;
     private final MailboxLocator locator;
     private final IncomingMail incoming;
+    private final MailboxSurvey survey;
     private final ConnectionServer connectionServer;
     private final Map<Path, OpenMailbox> open = new HashMap<>();
     private final Set<Path> watched = new HashSet<>();
@@ -65,7 +68,11 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         this.server = server;
         this.locator = locator;
         incoming = new IncomingMail();
-        connectionServer = new ConnectionServer(nodeName, mailboxes.directory(), mailboxes::connections);
+        survey = new MailboxSurvey(
+                this::ask,
+                () -> Stream.concat(Stream.of(nodeName), locator.siteNodes().stream())
+                        .toList());
+        connectionServer = new ConnectionServer(mailboxes);
         watch = mailboxes.directory().getFileSystem().newWatchService();
         watchDirectory(mailboxes.directory());
         mailboxes.setObserver(this);
@@ -101,6 +108,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
             for (Path user : mailboxes.userDirectories()) {
                 watchDirectory(user);
             }
+            mailboxes.removeOfEndedOwners();
             List<Path> files = mailboxes.openMailboxes();
             closeRemoved(files);
             for (Path file : files) {
@@ -133,6 +141,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         try {
             int uid = Integer.parseInt(file.getName(file.getNameCount() - 2).toString());
             OpenMailbox mailbox = new OpenMailbox(this, file, uid);
+            mailboxes.findOwner(file);
             if (mailbox.isSealed()) { // the owner is about to leave this node
                 mailbox.close();
             } else {
@@ -175,13 +184,25 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         return new MailboxQuery(sender, receiver, account.site(), account.uid(), server.self());
     }
 
+    String nodeName() {
+        return nodeName;
+    }
+
+    MailboxSurvey survey() {
+        return survey;
+    }
+
+    boolean isOfMovedJob(Address owner) {
+        return mailboxes.owners().isOfMovedJob(owner);
+    }
+
     /** Returns the stream port of this node. */
     StreamServer server() {
         return server;
     }
 
     /** Asks a node where a mailbox is. The node may be this node. */
-    MailboxLocation ask(String node, MailboxQuery query) throws OperatorException {
+    private MailboxLocation ask(String node, MailboxQuery query) throws OperatorException {
         return node.equals(nodeName) ? answer(query) : locator.ask(node, query);
     }
 
@@ -204,17 +225,26 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
             });
             return MailboxLocation.here(streamAddress, server.port(), token);
         }
-        if (query.receiver().home().equals(nodeName)) {
-            return mailboxes.isHidden(query.receiver(), uid) ? locateHidden(query) : locator.locateFromHome(query);
-        }
-        return MailboxLocation.of(MailboxLocation.Code.UNKNOWN);
+        return locateAbsent(query.receiver());
     }
 
-    private MailboxLocation locateHidden(MailboxQuery query) {
-        MailboxLocation location = locator.locateFromHome(query);
-        return location.code() == MailboxLocation.Code.ENDED
-                ? MailboxLocation.of(MailboxLocation.Code.UNKNOWN)
-                : location;
+    private MailboxLocation locateAbsent(Address address) {
+        Optional<ProcessId> owner = mailboxes.owners().livingOwner(address);
+        Optional<String> node = owner.flatMap(process -> locator.nodeOf(process.pid()));
+        if (owner.isPresent()
+                && isOfMovedJob(address)) { // the address does not lead here, so this node must name itself
+            return MailboxLocation.elsewhere(node.orElse(nodeName));
+        }
+        if (node.isPresent()) {
+            return node.get().equals(nodeName)
+                    ? MailboxLocation.of(MailboxLocation.Code.UNKNOWN)
+                    : MailboxLocation.elsewhere(node.get());
+        }
+        MailboxLocation last = mailboxes.owners().locateWithoutOwner(address);
+        // A process that is not managed may be a stub, or may soon be managed again.
+        return owner.isPresent() && last.isDisowned()
+                ? MailboxLocation.disowned(MailboxLocation.Code.UNKNOWN, last.node())
+                : last;
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.ClosedChannelException;
 import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 
@@ -72,6 +73,7 @@ final class SocketBytes implements ByteChannel {
 
     /** Returns the descriptor of the stream, so that a copy can be sent to another process. */
     int descriptor() {
+        RuntimeSockets.markAsLane(socket.fd());
         return socket.fd();
     }
 

@@ -1,11 +1,11 @@
 package org.fulcrum.runtime.move;
 
+import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxLocator;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
-import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.rules.Peers;
 
@@ -17,21 +17,16 @@ record MailRoutes(Peers peers, ManagedProcesses processes) implements MailboxLoc
     }
 
     @Override
-    public MailboxLocation locateFromHome(MailboxQuery query) {
-        boolean lives = ProcFs.startTime(query.receiver().pid())
-                .filter(ticks -> ticks == query.receiver().start())
-                .isPresent();
-        if (!lives) {
-            return MailboxLocation.of(MailboxLocation.Code.ENDED);
-        }
+    public Optional<String> nodeOf(int pid) {
         try {
-            ManagedProcess process = processes.get(query.receiver().pid());
-            if (process.away() != null) {
-                return MailboxLocation.elsewhere(process.node());
-            }
+            return Optional.of(processes.get(pid).node());
         } catch (OperatorException notManaged) {
-            return MailboxLocation.of(MailboxLocation.Code.UNKNOWN); // the process may soon be managed again
+            return Optional.empty();
         }
-        return MailboxLocation.of(MailboxLocation.Code.UNKNOWN);
+    }
+
+    @Override
+    public List<String> siteNodes() {
+        return peers.siteNodes();
     }
 }

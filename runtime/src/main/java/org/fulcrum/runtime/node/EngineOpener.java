@@ -1,17 +1,14 @@
 package org.fulcrum.runtime.node;
 
 import java.io.IOException;
-import java.util.function.BiFunction;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.remotestart.JobConnections;
-import org.fulcrum.runtime.remotestart.JobOwner;
-import org.fulcrum.runtime.remotestart.JobTicket;
+import org.fulcrum.runtime.remotestart.JobTickets;
 import org.fulcrum.runtime.security.Credentials;
-import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.wire.StreamServer;
 
 /**
@@ -33,7 +30,7 @@ public interface EngineOpener {
             Engine engine,
             StreamServer streamPort,
             CpuFeatures cpu,
-            BiFunction<JobOwner, Identity, JobTicket> jobTickets,
+            JobTickets jobTickets,
             JobConnections jobConnections,
             JobMoves jobMoves) {}
 

@@ -284,6 +284,7 @@ public final class Node implements AutoCloseable {
                             access.people(),
                             jobRules,
                             opened.jobConnections(),
+                            opened.jobTickets(),
                             archive,
                             slurm,
                             streamPort,

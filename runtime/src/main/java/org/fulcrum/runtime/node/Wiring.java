@@ -49,7 +49,7 @@ final class Wiring {
                     connections,
                     credentials::isForbidden);
             return new EngineOpener.RunningEngine(
-                    engine, engine.streamServer(), cpu, jobs::expect, connections, engine.jobMoves());
+                    engine, engine.streamServer(), cpu, jobs, connections, engine.jobMoves());
         } catch (IOException failed) {
             engine.stop(true);
             throw failed;

@@ -130,7 +130,12 @@ public record Vma(
      * node.
      */
     public boolean mailbox() {
-        return shared && MAILBOX.matcher(path).matches();
+        return shared && isMailbox(path);
+    }
+
+    /** Returns whether a path is that of a mailbox. */
+    public static boolean isMailbox(String path) {
+        return MAILBOX.matcher(path).matches();
     }
 
     /** Returns a mapping of private memory at the same addresses. */

@@ -26,7 +26,7 @@ public record JobOwner(int uid, int gid, int nice, List<Long> limits, List<Integ
     }
 
     /** Returns the words for {@code fulcrum-job} (native-btl/job/owner.h). */
-    List<String> words() {
+    public List<String> words() {
         return Stream.of(List.of(uid, gid, nice), limits, groups)
                 .flatMap(List::stream)
                 .map(String::valueOf)

@@ -6,6 +6,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.sys.JobUnits;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts jobs on this node for callers on other nodes. */
-public final class JobReception {
+public final class JobReception implements JobTickets {
     private static final Logger LOG = LoggerFactory.getLogger(JobReception.class);
     private static final long TOKEN_LIFE_MILLIS = 60_000;
     private static final int KEY_BYTES = 16;
@@ -54,12 +55,13 @@ public final class JobReception {
         launcher = NativePrograms.unpack("fulcrum-run", programDirectory);
     }
 
-    /** Returns a ticket with which one job of this owner can start within 60 s, for a caller on a node. */
-    public JobTicket expect(JobOwner owner, Identity callerNode) {
+    @Override
+    public JobTicket expect(JobOwner owner, Identity callerNode, OptionalInt holderPid) {
         byte[] bits = new byte[KEY_BYTES];
         random.nextBytes(bits);
         String key = HexFormat.of().formatHex(bits);
-        String number = server.issueJobNumber(TOKEN_LIFE_MILLIS, stream -> start(stream, owner, callerNode, key));
+        String number =
+                server.issueJobNumber(TOKEN_LIFE_MILLIS, stream -> start(stream, owner, callerNode, key, holderPid));
         return new JobTicket(host, server.port(), number + key);
     }
 
@@ -67,7 +69,8 @@ public final class JobReception {
      * Passes the connection and its key on. The caller begins its TLS handshake only after OPENED, so nothing is
      * buffered here.
      */
-    private void start(FrameStream stream, JobOwner owner, Identity callerNode, String key) throws IOException {
+    private void start(FrameStream stream, JobOwner owner, Identity callerNode, String key, OptionalInt holderPid)
+            throws IOException {
         requireAllowed(callerNode);
         List<String> words = new ArrayList<>(List.of(
                 key,
@@ -76,6 +79,7 @@ public final class JobReception {
                 launcher.toString(),
                 localSocket.toString()));
         words.addAll(owner.words());
+        holderPid.ifPresent(holder -> words.addAll(0, List.of("first", Integer.toString(holder))));
         int pid = JobUnits.start(jobProgram, words);
         connections.addJob(pid, callerNode.name());
         requireAllowed(callerNode); // the node may have been forbidden meanwhile; the error cuts the connection

@@ -10,8 +10,10 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Allocation;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
+import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.ProcessClass;
 import org.fulcrum.runtime.core.balance.ProcessView;
+import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 
 /**
@@ -40,7 +42,7 @@ public final class JobHosts {
      * @throws OperatorException {@code no-node} if no node accepts processes
      */
     public Map<String, Integer> select(int processes, Predicate<String> isAllowed) throws OperatorException {
-        return selectAmong(processes, node -> node.equals(inputs.self()) || isAllowed.test(node));
+        return selectAmong(processes, isAllowed, true);
     }
 
     /**
@@ -52,27 +54,38 @@ public final class JobHosts {
         return select(1, node -> !excluded.contains(node)).keySet().iterator().next();
     }
 
+    /** Selects different nodes for the parts of a job, the best node first. */
+    public List<String> selectNodes(int count) throws OperatorException {
+        List<String> chosen = List.copyOf(selectAmong(count, _ -> true, false).keySet());
+        if (chosen.size() < count) {
+            throw new OperatorException(
+                    "no-node",
+                    "only " + chosen.size() + " of the " + count
+                            + " wanted nodes accept jobs now; see `fulcrum nodes`");
+        }
+        return chosen;
+    }
+
     /** Synchronized, so that each selection counts as load for the next one. */
-    private synchronized Map<String, Integer> selectAmong(int processes, Predicate<String> isAllowed)
-            throws OperatorException {
+    private synchronized Map<String, Integer> selectAmong(
+            int processes, Predicate<String> isAllowed, boolean sharesNodes) throws OperatorException {
         if (processes < 0 || processes > Allocation.MAX_PROCESSES) {
             throw new OperatorException(
                     "bad-request",
                     "a job can have at most " + Allocation.MAX_PROCESSES + " processes, not " + processes);
         }
         List<MemberTable.Row<NodeReport>> members = inputs.rows().get().stream()
-                .filter(row -> row.report().site().equals(inputs.site()) && isAllowed.test(row.name()))
+                .filter(row -> row.report().site().equals(inputs.site())
+                        && (row.name().equals(inputs.self()) || isAllowed.test(row.name())))
                 .toList();
         NodeReport own = inputs.ownReport(members);
         NodeView here = inputs.estimates().withExpectedProcesses(NodeViews.nodeView(own));
         List<KnownNode> others = inputs.otherNodes(members);
-        Map<String, Integer> chosen = Allocation.of(
-                here,
-                combinedProcess(1),
-                others,
-                inputs.partnerSites().rules(members),
-                inputs.parameters().get(),
-                processes);
+        SiteRules rules = inputs.partnerSites().rules(members);
+        Parameters parameters = inputs.parameters().get();
+        Map<String, Integer> chosen = sharesNodes
+                ? Allocation.of(here, combinedProcess(1), others, rules, parameters, processes)
+                : Allocation.onDifferentNodes(here, combinedProcess(1), others, rules, parameters, processes);
         if (chosen.isEmpty()) {
             throw new OperatorException("no-node", "no node of this site accepts processes now");
         }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.postal.mailbox.Address;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -19,7 +20,7 @@ final class MailNodes implements AutoCloseable {
     private static final ClusterKey KEY = ClusterKey.create();
 
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
-    private final Map<Address, MailboxLocation> locations = new ConcurrentHashMap<>();
+    private final Map<Integer, String> hosts = new ConcurrentHashMap<>();
     private final Path directory;
 
     MailNodes(Path directory, String... names) throws IOException {
@@ -67,13 +68,21 @@ final class MailNodes implements AutoCloseable {
         }
 
         @Override
-        public MailboxLocation ask(String node, MailboxQuery query) {
+        public MailboxLocation ask(String node, MailboxQuery query) throws OperatorException {
+            if (!nodes.containsKey(node)) {
+                throw new OperatorException("unknown-node", node + " is off");
+            }
             return node(node).office.answer(query);
         }
 
         @Override
-        public MailboxLocation locateFromHome(MailboxQuery query) {
-            return locations.getOrDefault(query.receiver(), MailboxLocation.of(MailboxLocation.Code.UNKNOWN));
+        public Optional<String> nodeOf(int pid) {
+            return Optional.of(hosts.getOrDefault(pid, name));
+        }
+
+        @Override
+        public List<String> siteNodes() {
+            return List.copyOf(nodes.keySet());
         }
     }
 
@@ -87,9 +96,16 @@ final class MailNodes implements AutoCloseable {
         return Optional.ofNullable(nodes.get(name)).orElseThrow();
     }
 
-    /** Sets the answer of a process's home node to the question where the mailbox of the process is. */
-    void setLocation(Address owner, MailboxLocation location) {
-        locations.put(owner, location);
+    /** Lets the home node of a process name a host as the place of that process. */
+    void setHost(Address owner, String host) {
+        hosts.put(owner.pid(), host);
+    }
+
+    void switchOff(String name) {
+        Node node = node(name);
+        nodes.remove(name);
+        node.stop();
+        node.server.close();
     }
 
     @Override

@@ -67,7 +67,7 @@ class MailboxesTest {
         Vma own = mapping(userDirectory.resolve(OWNER.fileName()), 1 << 20);
         Vma other = mapping(userDirectory.resolve("n1:7:8"), 1 << 20);
         Vma plain = mapping(Path.of("/usr/lib/libc.so.6"), 1 << 20);
-        ProcessImage moved = Mailboxes.imageForMove(KEY, image(own, other, plain));
+        ProcessImage moved = mailboxes.imageForMove(KEY, image(own, other, plain));
         assertEquals(List.of(own, other.asMemory(), plain), moved.mappings());
         assertFalse(moved.mappings().get(1).shared());
     }

@@ -1,12 +1,15 @@
 package org.fulcrum.runtime.mailbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.postal.mailbox.Fault;
@@ -15,19 +18,25 @@ import org.fulcrum.postal.ring.RingConsumer;
 import org.fulcrum.postal.ring.RingProducer;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.sys.HostUser;
+import org.fulcrum.runtime.platform.JobUser;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Identity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends messages between two nodes on one machine, with real streams between them and mailboxes in files. */
 @Timeout(60)
 class PostOfficeTest {
     private static final Address SENDER = new Address("a", 10, 1);
-    private static final Address RECEIVER = new Address("b", 20, 2);
+    private static final ProcessId LIVING =
+            ProcessId.of((int) ProcessHandle.current().pid());
+    private static final Address RECEIVER = new Address("b", LIVING.pid(), LIVING.startTicks());
     private static final int USER = MailNodes.USER;
 
     private final MailNodes nodes;
@@ -47,8 +56,12 @@ class PostOfficeTest {
 
     /** Commits a message to the sender's outgoing ring, as its library does. */
     private void send(Path sender, int number) throws Exception {
+        send(sender, RECEIVER, number);
+    }
+
+    private void send(Path sender, Address receiver, int number) throws Exception {
         MailFixture.with(sender, mailbox -> {
-            int slot = mailbox.claimOutgoing(RECEIVER, mailbox.ringBytes());
+            int slot = mailbox.claimOutgoing(receiver, mailbox.ringBytes());
             RingProducer ring = new RingProducer(mailbox.outgoing().ring(slot));
             MemorySegment payload = ring.reserve(8, Kind.WHOLE, number).orElseThrow();
             payload.set(ValueLayout.JAVA_LONG_UNALIGNED, 0, number);
@@ -75,7 +88,7 @@ class PostOfficeTest {
     }
 
     @Test
-    void sameUserIdOfAnotherSiteFindsNoMailbox() throws IOException {
+    void sameUserIdOfAnotherSiteFindsNoMailbox() throws Exception {
         MailNodes.Node node = node("b");
         MailFixture.createFile(node.file(RECEIVER), RECEIVER);
         Identity asker = Identity.node("a", "a");
@@ -104,14 +117,14 @@ class PostOfficeTest {
         send(sender, 2);
         assertEquals(1, receive(receiver));
         assertEquals(2, receive(receiver));
-        ProcessKey key = new ProcessKey("b", 20);
+        ProcessKey key = new ProcessKey("b", RECEIVER.pid());
         node("b").mailboxes.seal(key, USER);
         send(sender, 3); // the receiver is moving
         MailNodes.Node third = nodes.add("c");
         Path movedReceiver = third.file(RECEIVER);
         MailFixture.copy(receiver, movedReceiver.resolveSibling("+" + RECEIVER.fileName()));
         node("b").mailboxes.hideMailbox(key, USER);
-        nodes.setLocation(RECEIVER, MailboxLocation.elsewhere("c"));
+        nodes.setHost(RECEIVER, "c");
         third.mailboxes.showMailbox(key, USER);
         assertEquals(3, receive(movedReceiver));
         send(sender, 4);
@@ -122,8 +135,7 @@ class PostOfficeTest {
     void senderLearnsThatReceiverHasEnded() throws Exception {
         Path sender = node("a").file(SENDER);
         MailFixture.createFile(sender, SENDER);
-        nodes.setLocation(RECEIVER, MailboxLocation.of(MailboxLocation.Code.ENDED));
-        send(sender, 1);
+        send(sender, new Address("b", 20, 2), 1);
         MailFixture.with(sender, mailbox -> {
             while (mailbox.outgoing().fault(0) == Fault.NONE) {
                 TimeUnit.MILLISECONDS.sleep(1);
@@ -144,5 +156,40 @@ class PostOfficeTest {
         send(sender, 2);
         node("a").start();
         assertEquals(2, receive(receiver));
+    }
+
+    /** The address names a process that b does not have, as after a reboot. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void messagesReachAMovedJobThatItsFirstHomeHasForgotten(boolean isHomeOff) throws Exception {
+        Address moved = new Address("b", 20, 2);
+        MailNodes.Node newHome = nodes.add("c");
+        JobMailboxes job = new JobMailboxes(newHome.mailboxes, new JobUser(USER, USER, List.of()));
+        Path hidden = job.create(newHome.file(moved).toString(), LIVING);
+        Files.delete(hidden);
+        MailFixture.createFile(hidden, moved);
+        if (isHomeOff) {
+            nodes.switchOff("b");
+        }
+        Path sender = node("a").file(SENDER);
+        MailFixture.createFile(sender, SENDER);
+        send(sender, moved, 1);
+        assertEquals(
+                MailboxLocation.elsewhere("c"),
+                newHome.ask("c", new MailboxQuery(SENDER, moved, "a", USER, Identity.node("a", "a"))));
+        job.show(List.of(LIVING));
+        assertEquals(1, receive(newHome.file(moved)));
+    }
+
+    @Test
+    void laterProcessWithThePidOfAnAddressLeavesTheMailboxOfAMovedJobAlone() throws Exception {
+        Address moved = new Address("b", 20, 2);
+        JobMailboxes job = new JobMailboxes(node("b").mailboxes, new JobUser(USER, USER, List.of()));
+        Path unusedHidden = job.create(node("b").file(moved).toString(), LIVING);
+        job.show(List.of(LIVING));
+        node("b").mailboxes.removeEnded(new ProcessId(20, 7), USER);
+        assertTrue(Files.exists(node("b").file(moved)));
+        job.forward(List.of(LIVING), "a");
+        assertFalse(Files.exists(node("b").file(moved)));
     }
 }

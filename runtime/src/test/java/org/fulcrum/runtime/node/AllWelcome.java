@@ -18,6 +18,11 @@ public record AllWelcome() implements Peers {
     }
 
     @Override
+    public List<String> siteNodes() {
+        return List.of();
+    }
+
+    @Override
     public boolean isInLocalSite(String node) {
         return true;
     }

@@ -141,7 +141,7 @@ public final class SmallCluster implements AutoCloseable {
                             engine,
                             port,
                             CpuFeatures.of(List.of("avx2")),
-                            (owner, callerNode) -> new JobTicket("127.0.0.1", 7801, ""),
+                            (_, _, _) -> new JobTicket("127.0.0.1", 7801, ""),
                             new JobConnections(name, c.runDirectory()),
                             jobMoves(name));
                 });

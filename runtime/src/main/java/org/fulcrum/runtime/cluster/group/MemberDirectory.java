@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.cluster.group;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -64,6 +65,11 @@ public final class MemberDirectory {
      */
     public boolean isNameOfLocalNode(String name) {
         return localNodeNames.contains(name);
+    }
+
+    /** Returns the nodes of the local site that have not left. */
+    public List<String> localNodes() {
+        return localNodeNames.stream().filter(addressByName::containsKey).toList();
     }
 
     /** Returns whether messages from this member can reach an address. Only a relay carries messages to other sites. */

@@ -354,6 +354,11 @@ public final class NodeRequests implements Peers, AutoCloseable {
     }
 
     @Override
+    public List<String> siteNodes() {
+        return directory.localNodes();
+    }
+
+    @Override
     public boolean isInLocalSite(String node) {
         return directory
                 .identity(node)

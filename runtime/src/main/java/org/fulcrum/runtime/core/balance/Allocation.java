@@ -34,6 +34,28 @@ public final class Allocation {
             SiteRules rules,
             Parameters parameters,
             int processes) {
+        return place(self, process, nodes, rules, parameters, processes, true);
+    }
+
+    /** Like {@link #of}, but gives each node at most one process. The result may have fewer processes than wanted. */
+    public static Map<String, Integer> onDifferentNodes(
+            NodeView self,
+            ProcessView process,
+            List<KnownNode> nodes,
+            SiteRules rules,
+            Parameters parameters,
+            int processes) {
+        return place(self, process, nodes, rules, parameters, processes, false);
+    }
+
+    private static Map<String, Integer> place(
+            NodeView self,
+            ProcessView process,
+            List<KnownNode> nodes,
+            SiteRules rules,
+            Parameters parameters,
+            int processes,
+            boolean sharesNodes) {
         Candidates candidates = new Candidates(self, nodes, parameters);
         List<NodeView> targets = new ArrayList<>();
         if (Candidates.canBeTarget(self) && Candidates.fits(self, process, parameters.room())) {
@@ -46,7 +68,7 @@ public final class Allocation {
         for (int placed = 0; placed < wanted && !targets.isEmpty(); placed++) {
             int index = indexOfBest(targets, process, costs);
             NodeView node = targets.get(index);
-            if (Candidates.fits(node.plus(process), process, parameters.room())) {
+            if (sharesNodes && Candidates.fits(node.plus(process), process, parameters.room())) {
                 targets.set(index, node.plus(process));
             } else {
                 targets.remove(index);

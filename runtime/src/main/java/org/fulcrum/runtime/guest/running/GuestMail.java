@@ -1,10 +1,12 @@
 package org.fulcrum.runtime.guest.running;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.files.BodyFiles;
 import org.fulcrum.runtime.linux.sys.Epoll;
@@ -26,6 +28,9 @@ public final class GuestMail {
     private final int gid;
     private final MailPaths paths;
     private volatile Set<Object> files = Set.of();
+
+    /** The pid as the program sees it. In a moved job, this is not the pid of the key. */
+    private volatile int ownPid;
 
     /**
      * A descriptor that can be given to the body. The method returns false if there is no such descriptor, or if the
@@ -59,6 +64,18 @@ public final class GuestMail {
         return paths.file(path);
     }
 
+    /**
+     * Accepts the address that the program has chosen for its new mailbox, if that address has the program's pid and is
+     * free.
+     */
+    void announceCreation(String path) {
+        Optional<Address> address = paths.file(path)
+                .filter(file -> !Files.exists(file.path()))
+                .flatMap(file -> Address.parse(String.valueOf(file.path().getFileName())))
+                .filter(chosen -> chosen.pid() == ownPid);
+        address.ifPresent(chosen -> mailboxes.assignToGuest(key, chosen));
+    }
+
     /** Returns the program's own connection that a path names. Returns empty for any other path. */
     Optional<Connection> connection(String path) {
         return paths.connection(path)
@@ -78,8 +95,9 @@ public final class GuestMail {
      * {@code bodyFiles}.
      */
     public ProcessImage imageForBody(ProcessImage image, BodyFiles bodyFiles) throws IOException {
-        Mailboxes.Arrival arriving = mailboxes.prepareArrival(key, imageForMove(image), uid, gid);
+        Mailboxes.Arrival arriving = mailboxes.prepareArrival(key, image, uid, gid);
         files = arriving.files();
+        ownPid = image.pid();
         for (Vma v : arriving.image().mappings()) {
             if (v.mailbox()
                     && !bodyFiles.add(v.path(), (int) new MailboxFile(Path.of(v.path()), true, uid, gid).open(0))) {
@@ -101,7 +119,7 @@ public final class GuestMail {
 
     /** Returns the image for the move to another node. The image does not contain the mailboxes of other processes. */
     public ProcessImage imageForMove(ProcessImage image) {
-        return Mailboxes.imageForMove(key, image);
+        return mailboxes.imageForMove(key, image);
     }
 
     /** Seals the mailbox of the stopped body, so that senders can no longer write to it. */

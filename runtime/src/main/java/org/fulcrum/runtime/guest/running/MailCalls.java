@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.guest.running;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 
 import java.nio.charset.StandardCharsets;
@@ -117,6 +118,9 @@ final class MailCalls implements CallHandler {
         Optional<GuestMail.Connection> connection = mail.connection(name);
         if (connection.isPresent()) {
             return connection.get().give(fd -> install(id, fd)) || notifications.answer(id, -Errno.EAGAIN);
+        }
+        if ((flags & O_CREAT) != 0) {
+            mail.announceCreation(name);
         }
         Optional<MailboxFile> file = mail.file(name);
         if (file.isEmpty()) {

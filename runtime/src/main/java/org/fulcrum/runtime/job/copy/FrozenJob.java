@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobScope;
+import org.fulcrum.runtime.job.PartLink;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.examination.ContainerFiles;
 import org.fulcrum.runtime.job.examination.Examination;
@@ -252,7 +253,8 @@ public final class FrozenJob {
                 relays,
                 scope.outputName(),
                 new JobImage.Time(clocks.monotonic(), clocks.boot(), Clocks.rawLeadNanos(), HomeProcess.vdso()),
-                forks.stream().map(ForkedPages::fork).toList());
+                forks.stream().map(ForkedPages::fork).toList(),
+                scope.link().map(PartLink::routes).orElse(List.of()));
     }
 
     private void writeFiles(ImageWriter writer, JobImage image) throws IOException {

@@ -35,13 +35,15 @@ import org.jspecify.annotations.Nullable;
 public final class FrozenMember implements ImageWriter.Member {
     private final int pid;
     private final HomeProcess.CrashRecord record;
+    private final Runnable sealMailbox;
     private final HomeProcess frozen;
     private final ProcessId id;
     private @Nullable ProcessImage captured;
     private List<byte[]> movedSignals = List.of();
 
-    /** Freezes a process. */
-    public FrozenMember(int pid, HomeProcess.CrashRecord record) {
+    /** Freezes a process. {@link #capture} runs {@code sealMailbox}. */
+    public FrozenMember(int pid, HomeProcess.CrashRecord record, Runnable sealMailbox) {
+        this.sealMailbox = sealMailbox;
         this.pid = pid;
         this.record = record;
         id = ProcessId.of(pid);
@@ -83,11 +85,14 @@ public final class FrozenMember implements ImageWriter.Member {
 
             @Override
             public List<Vma> withContent(ProcessImage actual, ProcessImage forTarget) {
-                return files.withFileNumbers(actual.mappings());
+                return files.withFileNumbers(
+                        actual.mappings().stream().filter(v -> !v.mailbox()).toList());
             }
 
             @Override
-            public void sealMailbox() {} // a job with a mailbox is refused
+            public void sealMailbox() {
+                sealMailbox.run();
+            }
 
             @Override
             public ProcessUsage usage(ProcessImage image) {

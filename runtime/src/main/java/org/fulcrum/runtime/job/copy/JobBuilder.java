@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job.copy;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,9 @@ public final class JobBuilder implements AutoCloseable {
 
     /** Follows the steps of the building. */
     public interface Observer {
+        /** The description is read, and nothing is built from it yet. */
+        default void described(JobImage image) {}
+
         /** The keeper exists, and no other process of the image yet. */
         default void keeperCreated(ProcessId keeper) {}
 
@@ -61,6 +65,11 @@ public final class JobBuilder implements AutoCloseable {
          * job's working directory.
          */
         default void relayCreated(Relay relay, int pipe, int directory) throws IOException {}
+
+        /** Returns a new file for the mailbox that a process has had under a path. */
+        default Path createMailbox(String path, ProcessId owner) throws IOException {
+            throw new IOException("only a node can build a job with mailboxes");
+        }
 
         /** All files exist, and no process is complete yet. */
         default void filesCreated() throws IOException {}
@@ -86,6 +95,7 @@ public final class JobBuilder implements AutoCloseable {
             throw new IOException(
                     "this node has other scratch directories; give run.scratch the same value on all nodes");
         }
+        observer.described(image);
         if (early == null) {
             early = new EarlyProcesses(
                     place.root, new EarlyFamily(List.of()), image.time().clocks());
@@ -103,7 +113,7 @@ public final class JobBuilder implements AutoCloseable {
             }
         });
         ProcessId first = ProcessId.of(processes.agent(image.firstPid()).localPid());
-        try (NewFiles files = new NewFiles(processes, image, place.hashes)) {
+        try (NewFiles files = new NewFiles(processes, image, place.hashes, observer)) {
             files.create(reader, staging.files(), job.startedMillis());
             processes.completeSessions();
             for (Relay relay : image.relays()) {

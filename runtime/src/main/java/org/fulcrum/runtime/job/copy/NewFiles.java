@@ -43,6 +43,7 @@ import org.fulcrum.runtime.job.scratch.ScratchWriter;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.BodyFiles;
 import org.fulcrum.runtime.linux.files.FileHashes;
@@ -60,6 +61,7 @@ public final class NewFiles implements AutoCloseable {
     private final UserAgent agent;
     private final JobImage image;
     private final FileHashes hashes;
+    private final JobBuilder.Observer observer;
     private final DescriptorPool pool = new DescriptorPool();
     private final NewFamily family;
     private final HoldingBuilder holdings;
@@ -72,7 +74,8 @@ public final class NewFiles implements AutoCloseable {
     /** The indexes of the preserved files that differ from the files of this node. */
     private final Set<Integer> replaced = new HashSet<>();
 
-    NewFiles(NewFamily family, JobImage image, FileHashes hashes) {
+    NewFiles(NewFamily family, JobImage image, FileHashes hashes, JobBuilder.Observer observer) {
+        this.observer = observer;
         this.family = family;
         this.image = image;
         this.hashes = hashes;
@@ -165,6 +168,16 @@ public final class NewFiles implements AutoCloseable {
                 yield fill(fd, reader);
             }
             case JobFile.Memory memory -> fill(createMemory(agent, memory.name()), reader);
+            case JobFile.Mailbox mailbox ->
+                fill(
+                        agent.open(
+                                observer.createMailbox(
+                                                mailbox.path(),
+                                                ProcessId.of(family.agent(mailbox.owner())
+                                                        .localPid()))
+                                        .toString(),
+                                O_RDWR | O_NOFOLLOW),
+                        reader);
         };
     }
 

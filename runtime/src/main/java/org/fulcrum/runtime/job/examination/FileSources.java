@@ -171,6 +171,9 @@ final class FileSources {
     }
 
     private JobFile choose(UsedFile file, JobInventory inventory, ScratchListing scratch) throws Unmovable {
+        if (file.has(Use.MAILBOX)) {
+            return new JobFile.Mailbox(file.path(), inventory.pidInJob(file.pid()));
+        }
         Optional<String> scratchPath = scratch.pathOf(file.status());
         if (scratchPath.isEmpty() && file.has(Use.OPEN) && file.hasUnknownName()) {
             findName(file, inventory);

@@ -5,12 +5,14 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.PartLink;
 import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.job.family.NodeTies;
@@ -23,6 +25,8 @@ import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.mailbox.JobMailboxes;
+import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.JobUser;
 
 /** Examines one job for one destination, as often as needed. Any access to a file may wait for its server. */
@@ -54,7 +58,9 @@ public final class JobExaminer implements AutoCloseable {
             FileHashes hashes,
             List<String> scratchDirectories,
             Supplier<List<ScratchClaims.Claimant>> neighbours,
-            Supplier<JobRelays> relays) {}
+            Supplier<JobRelays> relays,
+            Optional<Mailboxes> mailboxes,
+            Optional<PartLink> link) {}
 
     /** Starts the agents. With {@code nohup}, the job loses the streams of its caller. */
     public JobExaminer(Node node, Job job, JobParticipant participant, boolean nohup, FileTarget target)
@@ -73,7 +79,10 @@ public final class JobExaminer implements AutoCloseable {
                 : participant.mountModel().orElse(0);
         root = Agent.start(node.programs());
         try {
-            agent = new UserAgent(root.fork(0, 0, SIGCHLD), user, ownMountsPid);
+            agent = new UserAgent(
+                    root.fork(0, 0, SIGCHLD),
+                    user,
+                    ownMountsPid != 0 ? ownMountsPid : holderPid().orElse(0));
         } catch (RuntimeException e) {
             root.close();
             throw e;
@@ -81,6 +90,10 @@ public final class JobExaminer implements AutoCloseable {
         sources = new FileSources(agent, node.hashes(), target, participant::provides);
         scratch =
                 new JobScratch(job, ownMountsPid != 0, agent, node.neighbours(), participant.directoriesOfOtherJobs());
+    }
+
+    private Optional<Integer> holderPid() {
+        return node.link().map(link -> link.namespace().holder().pid());
     }
 
     /** Returns an agent of root. */
@@ -100,15 +113,20 @@ public final class JobExaminer implements AutoCloseable {
      */
     public Examination examine(Set<Integer> members, boolean waitsForHashes, boolean isFrozen) throws IOException {
         JobRelays relays = node.relays().get();
+        int model = job.keeperPid() == 0 ? holderPid().orElseGet(JobUnits::parent) : job.keeperPid();
         JobScope scope = new JobScope(
                 job.firstPid(),
                 agent.user(),
-                job.keeperPid() == 0 ? JobUnits.parent() : job.keeperPid(),
-                ownMountsPid == 0 ? JobUnits.parent() : ownMountsPid,
+                model,
+                ownMountsPid == 0 ? model : ownMountsPid,
                 sources.scratchDirectories(node.scratchDirectories()),
                 nohup,
                 job.outputName(),
                 job.id() + "-" + job.epoch() + "-",
+                node.link(),
+                (pid, mapping) -> node.mailboxes()
+                        .filter(all -> new JobMailboxes(all, agent.user()).isOwn(pid, mapping))
+                        .isPresent(),
                 participant::standIns,
                 isFrozen);
         JobInventory inventory = JobInventory.of(members, scope, relays, root);
@@ -159,7 +177,9 @@ public final class JobExaminer implements AutoCloseable {
     /** Adds the warnings that are too expensive for the pause. */
     public void checkIdentity(Examination found) throws IOException {
         JobInventory inventory = found.inventory();
-        HostNames hostNames = HostNames.ofNode();
+        HostNames hostNames =
+                job.isPart() ? new HostNames("localhost", List.of()) : HostNames.ofNode(); // a part keeps its names
+
         hostNames.check(inventory);
         new PidFiles(
                         agent,

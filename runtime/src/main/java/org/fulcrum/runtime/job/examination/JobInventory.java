@@ -108,7 +108,7 @@ public final class JobInventory implements AutoCloseable {
         }
 
         Outsiders outsiders = new Outsiders(members);
-        UsedFiles used = new UsedFiles(pool, outsiders, containers, findings);
+        UsedFiles used = new UsedFiles(scope, pool, outsiders, containers, findings);
         Map<Integer, Integer> ownPids = new HashMap<>(pidsInJob);
         ownPids.keySet().retainAll(members);
         HoldingReader states = new HoldingReader(scope, descriptions, ownPids, outsiders, used, findings);

@@ -11,6 +11,7 @@ public sealed interface Holding
                 PipeEnd,
                 TerminalEnd,
                 SocketEnd,
+                PartConnection,
                 UnconnectedSocket,
                 EventCounter,
                 SignalReader,

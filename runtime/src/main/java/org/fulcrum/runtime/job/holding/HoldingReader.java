@@ -2,7 +2,10 @@ package org.fulcrum.runtime.job.holding;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_ASYNC;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.NETLINK_SOCK_DIAG;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_ESTABLISHED;
@@ -25,10 +28,27 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.platform.Vma;
 
 /** Finds the kind of each open file of one job, and gives the kinds what they need to know about the whole job. */
 public final class HoldingReader {
+    /** The programs with which MPI starts ranks on other nodes, by the first 15 characters of their names. */
+    private static final Set<String> LAUNCHERS = Set.of(
+            "mpirun",
+            "mpiexec",
+            "orterun",
+            "orted",
+            "prterun",
+            "prte",
+            "prted",
+            "mpirun.openmpi",
+            "mpirun.mpich",
+            "mpiexec.hydra",
+            "hydra_pmi_proxy");
+
     private final JobScope scope;
     private final List<Description> descriptions;
     private final Map<Integer, Integer> pidsInJob;
@@ -44,6 +64,7 @@ public final class HoldingReader {
     private final Map<Integer, List<FileLock>> locksByPid = new HashMap<>();
     private final Map<Long, Boolean> isFuseByDevice = new HashMap<>();
     private boolean watchesReads;
+    private int diagnosis = -1;
 
     /** Prepares the reading. {@code pidsInJob} has the pids that the job sees, by those of this node. */
     public HoldingReader(
@@ -76,9 +97,20 @@ public final class HoldingReader {
     /** Returns the state of each description, or adds a finding for it. {@code root} is an agent of root. */
     public List<OpenFile> readAll(JobRelays relays, Agent root) {
         if (scope.isFrozen()) {
-            TcpBacklog.deliver(descriptions, this::hasSocket, root);
+            TcpBacklog.deliver(
+                    descriptions.stream()
+                            .map(Description::fd)
+                            .filter(fd -> SocketKind.isTcp(fd)
+                                    && !RuntimeSockets.isLane(fd)
+                                    && !PartConnection.matches(fd, this))
+                            .toList(),
+                    this,
+                    root);
         }
-        return descriptions.stream().map(file -> read(file, relays)).toList();
+        List<OpenFile> all =
+                descriptions.stream().map(file -> read(file, relays)).toList();
+        scope.link().filter(_ -> scope.isFrozen()).ifPresent(link -> PartConnection.checkOthers(link, findings));
+        return all;
     }
 
     private OpenFile read(Description file, JobRelays relays) {
@@ -90,17 +122,27 @@ public final class HoldingReader {
             if (e.kind() == Obstacle.OUTSIDER && CallerStreams.mayBeStream(file)) {
                 return streams.replace(file, text);
             }
-            findings.block(
-                    e.kind(),
-                    file.first().pid(),
-                    text + (e.kind() == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it"));
+            findings.block(e.kind(), file.first().pid(), text + remedy(e.kind(), file));
             return new OpenFile(file.flags(), new FreedStream());
         }
+    }
+
+    private String remedy(Obstacle kind, Description file) {
+        if (kind == Obstacle.OUTSIDER
+                && scope.link().isEmpty()
+                && SocketKind.isTcp(file.fd())
+                && LAUNCHERS.contains(ProcFs.status(file.first().pid(), "Name").orElse(""))) {
+            return "; a job with several nodes can move if it starts with `fulcrum run --nodes`";
+        }
+        return kind == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it";
     }
 
     private Holding content(Description file) throws Unmovable {
         if ((file.flags() & O_ASYNC) != 0) {
             throw new Unmovable(Obstacle.DESCRIPTOR, "sends signals (O_ASYNC)");
+        }
+        if (Vma.isMailbox(file.link())) {
+            throw new Unmovable(Obstacle.BUSY, "is a mailbox that the job is just opening");
         }
         if (file.link().startsWith("anon_inode:")) {
             return withoutFile(file);
@@ -133,13 +175,18 @@ public final class HoldingReader {
             throw Unmovable.shared();
         }
         if (Descriptors.option(socket.fd(), SO_DOMAIN) == AF_UNIX) {
-            SocketState state = SocketState.ofUnix(socket.status().inode());
+            SocketState state = SocketState.ofUnix(socket.status().inode(), this);
             if (socket.first().info("scm_fds", 10) > 0) {
                 throw new Unmovable(Obstacle.BUSY, "has unread descriptors");
             }
             return state.state() != TCP_ESTABLISHED && state.peer().isEmpty()
                     ? UnconnectedSocket.readUnix(socket, state, this)
                     : SocketEnd.readUnix(socket, state, this);
+        }
+        if (SocketKind.isTcp(socket.fd())
+                && !RuntimeSockets.isLane(socket.fd())
+                && PartConnection.matches(socket.fd(), this)) {
+            return PartConnection.read(socket, this);
         }
         if (SocketKind.isTcp(socket.fd())) {
             SocketState state = SocketState.ofTcp(socket.fd());
@@ -214,6 +261,14 @@ public final class HoldingReader {
     /** Returns the masters of terminals, by their device numbers. */
     Map<Integer, Description> masters() {
         return masters;
+    }
+
+    /** Returns a socket of sock_diag(7) in the job's network namespace. */
+    int diagnosis() {
+        if (diagnosis < 0) {
+            diagnosis = files.own(scope.network().socket(AF_NETLINK, SOCK_DGRAM, NETLINK_SOCK_DIAG));
+        }
+        return diagnosis;
     }
 
     boolean hasSocket(String key) {

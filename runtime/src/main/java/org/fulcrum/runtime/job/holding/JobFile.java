@@ -42,8 +42,16 @@ public sealed interface JobFile {
     @Numbered(9)
     record Unused() implements JobFile {}
 
+    /** The mailbox of the process with this pid in the job. */
+    @Numbered(10)
+    record Mailbox(@Numbered(1) String path, @Numbered(2) int owner) implements JobFile {}
+
     /** Returns whether the content of the file follows the image. */
     default boolean isCopied() {
-        return this instanceof Copy || this instanceof Unnamed || this instanceof Memory || this instanceof Preserved;
+        return this instanceof Copy
+                || this instanceof Unnamed
+                || this instanceof Memory
+                || this instanceof Preserved
+                || this instanceof Mailbox;
     }
 }

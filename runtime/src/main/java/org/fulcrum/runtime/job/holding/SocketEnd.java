@@ -24,8 +24,10 @@ import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.mailbox.JobMailboxes;
 import org.fulcrum.runtime.platform.Numbered;
 
 /**
@@ -65,6 +67,9 @@ public record SocketEnd(
             throw new Unmovable(Obstacle.BUSY, "is still connecting");
         }
         String peerPath = SocketState.path(socket.fd(), Nr.GETPEERNAME);
+        if (JobMailboxes.isConnectionSocket(peerPath)) {
+            throw new Unmovable(Obstacle.BUSY, "is a request for an express lane");
+        }
         if (!state.peer().isEmpty() && !job.hasSocket(state.peer()) && !peerPath.equals(USER_DIRECTORY)) {
             throw new Unmovable(
                     Obstacle.OUTSIDER,
@@ -74,11 +79,19 @@ public record SocketEnd(
     }
 
     static SocketEnd readTcp(Description socket, SocketState state, HoldingReader job) throws Unmovable {
+        // The library of a moved process closes its express lanes, and sends again what they have lost.
+        if (RuntimeSockets.isLane(socket.fd())) {
+            byte[] none = {};
+            return new SocketEnd(
+                    SocketKind.read(socket.fd()), socket.link(), "", none, BOTH_DIRECTIONS, none, none, List.of());
+        }
         if (state.state() == TCP_CLOSE) {
             return read(socket, new SocketState(TCP_CLOSE, socket.link(), "", BOTH_DIRECTIONS, 0, 0, ""), job);
         }
         boolean hasPeer = job.hasSocket(state.peer());
-        if (!hasPeer && SocketState.unsentOfClosedPeer(socket.fd()).isEmpty()) {
+        if (!hasPeer
+                && SocketState.unsentOfClosedPeer(socket.fd(), job.scope().network())
+                        .isEmpty()) {
             throw new Unmovable(Obstacle.OUTSIDER, "is a connection from " + state.key() + ", outside the job");
         }
         if (job.scope().isFrozen() && !hasPeer && state.state() != TCP_CLOSE_WAIT) {

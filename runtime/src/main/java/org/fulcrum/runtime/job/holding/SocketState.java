@@ -1,42 +1,30 @@
 package org.fulcrum.runtime.job.holding;
 
-import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
-import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
-import static org.fulcrum.runtime.abi.SocketFlags.NETLINK_SOCK_DIAG;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_CLOEXEC;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DIAG_BY_FAMILY;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_ESTABLISHED;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_FIN_WAIT2;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_INFO;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_SYN_RECV;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.network.NetworkNamespace;
+import org.fulcrum.runtime.linux.network.TcpRepair;
+import org.fulcrum.runtime.linux.network.TcpTable;
 
 /**
- * The state of a socket of this runtime's network namespace.
+ * The state of a socket of a job.
  *
  * @param state a state of TCP; Unix sockets use them too
  * @param key names this end
@@ -57,25 +45,22 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
     private static final int WRITING = 2;
 
     /** Asks the kernel about a Unix socket (sock_diag(7)). */
-    static SocketState ofUnix(long inode) throws Unmovable {
+    static SocketState ofUnix(long inode, HoldingReader job) throws Unmovable {
         ByteBuffer answer = struct(ANSWER_BYTES);
-        try (DescriptorPool pool = new DescriptorPool()) {
-            int link = pool.add(
-                    RUNTIME.require("sock_diag", Nr.SOCKET, AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
-            ByteBuffer request = ints(
-                    REQUEST_BYTES,
-                    SOCK_DIAG_BY_FAMILY | 1 << 16,
-                    0,
-                    0,
-                    AF_UNIX,
-                    -1,
-                    (int) inode,
-                    SHOW_FILE_PEER_AND_QUEUES,
-                    -1,
-                    -1);
-            RUNTIME.require("sock_diag", Nr.WRITE, link, request, REQUEST_BYTES);
-            RUNTIME.require("sock_diag", Nr.READ, link, answer, ANSWER_BYTES);
-        }
+        int link = job.diagnosis();
+        ByteBuffer request = ints(
+                REQUEST_BYTES,
+                SOCK_DIAG_BY_FAMILY | 1 << 16,
+                0,
+                0,
+                AF_UNIX,
+                -1,
+                (int) inode,
+                SHOW_FILE_PEER_AND_QUEUES,
+                -1,
+                -1);
+        RUNTIME.require("sock_diag", Nr.WRITE, link, request, REQUEST_BYTES);
+        RUNTIME.require("sock_diag", Nr.READ, link, answer, ANSWER_BYTES);
         if (answer.getShort(4) != SOCK_DIAG_BY_FAMILY) {
             throw new Unmovable(
                     Obstacle.OUTSIDER, "belongs to another network namespace, or the kernel lacks unix_diag");
@@ -115,27 +100,26 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
     }
 
     /**
-     * Returns how many bytes the other end of a connection on the loopback interface has not sent yet, if its last
-     * process has closed it. The kernel keeps such an end until it has sent them.
+     * Returns how many bytes the other end of a connection within the job has not sent yet, if its last process has
+     * closed it. The kernel keeps such an end until it has sent them.
      */
-    static OptionalInt unsentOfClosedPeer(int fd) {
+    static OptionalInt unsentOfClosedPeer(int fd, NetworkNamespace network) {
+        byte[] own = address(fd, Nr.GETSOCKNAME);
         byte[] peer = address(fd, Nr.GETPEERNAME);
-        if (peer.length == 0 || !host(peer).isLoopbackAddress()) {
+        if (peer.length == 0
+                || !TcpRepair.hostOf(peer).isLoopbackAddress()
+                        && !TcpRepair.hostOf(peer).equals(TcpRepair.hostOf(own))) {
             return OptionalInt.empty();
         }
-        String ports = "\\w+:%04X \\w+:%04X".formatted(port(peer), port(address(fd, Nr.GETSOCKNAME)));
-        // The fields: state, unsent bytes, four others, and the inode.
-        Matcher row = Pattern.compile(ports + " (\\w+) (\\w+):(?:\\S+ +){5}(\\d+)")
-                .matcher(KernelFiles.read(Path.of("/proc/self/net/tcp"))
-                        + KernelFiles.read(Path.of("/proc/self/net/tcp6")));
-        if (!row.find()) {
+        Optional<TcpTable.Row> other = TcpTable.of(network).stream()
+                .filter(row -> row.port() == port(peer) && row.peerPort() == port(own))
+                .findFirst();
+        if (other.isEmpty()) {
             return ofTcp(fd).state == TCP_CLOSE_WAIT ? OptionalInt.of(0) : OptionalInt.empty();
         }
-        boolean isNotAccepted =
-                List.of(TCP_ESTABLISHED, TCP_SYN_RECV, TCP_CLOSE_WAIT).contains(Integer.parseInt(row.group(1), 16));
-        return row.group(3).equals("0") && !isNotAccepted
-                ? OptionalInt.of(Integer.parseInt(row.group(2), 16))
-                : OptionalInt.empty();
+        return other.get().hasDescriptor() || other.get().isNotAccepted()
+                ? OptionalInt.empty()
+                : OptionalInt.of((int) other.get().unconfirmedBytes());
     }
 
     private static int port(byte[] address) {
@@ -156,17 +140,7 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
         return SystemCalls.text(ByteBuffer.wrap(address(fd, nr)), Short.BYTES);
     }
 
-    /** Returns the host of an address of IPv4 or IPv6. */
-    static InetAddress host(byte[] address) {
-        try {
-            return InetAddress.getByAddress(
-                    address[0] == AF_INET ? Arrays.copyOfRange(address, 4, 8) : Arrays.copyOfRange(address, 8, 24));
-        } catch (UnknownHostException wrongLength) {
-            throw new IllegalArgumentException(wrongLength);
-        }
-    }
-
     private static String endpoint(byte[] address) {
-        return address.length == 0 ? "" : host(address).getHostAddress() + ":" + port(address);
+        return address.length == 0 ? "" : TcpRepair.hostOf(address).getHostAddress() + ":" + port(address);
     }
 }

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -44,18 +43,19 @@ final class TcpBacklog implements AutoCloseable {
     }
 
     /** Delivers the bytes between the sockets of a frozen job. Waits at most 0.5 s. */
-    static void deliver(List<Description> all, Predicate<String> hasSocket, Agent root) {
-        List<Integer> sockets =
-                all.stream().map(Description::fd).filter(SocketKind::isTcp).toList();
+    static void deliver(List<Integer> sockets, HoldingReader job, Agent root) {
         List<Integer> receivers = sockets.stream()
                 .filter(fd -> FileCalls.number(fd, FIONREAD) > 0)
                 .toList();
         List<Integer> withoutPeer = receivers.stream()
-                .filter(fd -> !hasSocket.test(SocketState.ofTcp(fd).peer()))
+                .filter(fd -> !job.hasSocket(SocketState.ofTcp(fd).peer()))
                 .toList();
         IntSupplier unsent = () -> IntStream.concat(
                         sockets.stream().mapToInt(fd -> FileCalls.number(fd, SIOCOUTQ)),
-                        withoutPeer.stream().flatMapToInt(fd -> SocketState.unsentOfClosedPeer(fd).stream()))
+                        withoutPeer.stream()
+                                .flatMapToInt(fd -> SocketState.unsentOfClosedPeer(
+                                        fd, job.scope().network())
+                                        .stream()))
                 .max()
                 .orElse(0);
         int bytes = unsent.getAsInt();

@@ -21,7 +21,12 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.network.ListenQueue;
+import org.fulcrum.runtime.linux.network.NetworkNamespace;
+import org.fulcrum.runtime.linux.network.TcpRepair;
+import org.fulcrum.runtime.linux.network.TcpState;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.Numbered;
@@ -33,6 +38,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param backlog the argument of listen(2); negative if the socket does not listen
  * @param file for a Unix socket with a path, the digest of its {@code ScratchEntry}s; else empty
  * @param messages the unread messages of a Unix socket
+ * @param waiting the connections of other parts that a listener has not accepted
  */
 @Numbered(7)
 public record UnconnectedSocket(
@@ -40,7 +46,8 @@ public record UnconnectedSocket(
         @Numbered(2) byte[] address,
         @Numbered(3) int backlog,
         @Numbered(4) String file,
-        @Numbered(5) List<Datagram> messages)
+        @Numbered(5) List<Datagram> messages,
+        @Numbered(6) List<TcpState> waiting)
         implements Holding {
     private static final int PORT = 2;
 
@@ -50,7 +57,7 @@ public record UnconnectedSocket(
             throw new Unmovable(Obstacle.DESCRIPTOR, "is bound to " + path + ", outside the scratch directories");
         }
         boolean hasMessages = job.scope().isFrozen() && Descriptors.option(socket.fd(), SO_TYPE) == SOCK_DGRAM;
-        return read(socket, state, hasMessages ? Datagram.peek(socket) : List.of());
+        return read(socket, state, hasMessages ? Datagram.peek(socket) : List.of(), job);
     }
 
     static UnconnectedSocket readUdp(Description socket, HoldingReader job) throws Unmovable {
@@ -65,8 +72,10 @@ public record UnconnectedSocket(
 
     static UnconnectedSocket readPort(Description socket, SocketState state, HoldingReader job) throws Unmovable {
         byte[] address = SocketState.address(socket.fd(), Nr.GETSOCKNAME);
-        if (address.length > 0 && !SocketState.host(address).isLoopbackAddress()) {
-            InetAddress host = SocketState.host(address);
+        if (address.length > 0
+                && job.scope().link().isEmpty()
+                && !TcpRepair.hostOf(address).isLoopbackAddress()) {
+            InetAddress host = TcpRepair.hostOf(address);
             job.findings()
                     .warn(
                             Obstacle.DESCRIPTOR,
@@ -76,21 +85,20 @@ public record UnconnectedSocket(
                                             ? "; later datagrams need the address of the new home, and multicasts no longer arrive"
                                             : "; later connections need the address of the new home"));
         }
-        return read(socket, state, List.of());
+        return read(socket, state, List.of(), job);
     }
 
-    private static UnconnectedSocket read(Description socket, SocketState state, List<Datagram> messages)
-            throws Unmovable {
+    private static UnconnectedSocket read(
+            Description socket, SocketState state, List<Datagram> messages, HoldingReader job) throws Unmovable {
         boolean listens = state.state() == TCP_LISTEN;
-        if (listens && state.waiting() > 0) {
-            throw new Unmovable(Obstacle.BUSY, "has connections that are not accepted yet");
-        }
+
         return new UnconnectedSocket(
                 SocketKind.read(socket.fd()),
                 SocketState.address(socket.fd(), Nr.GETSOCKNAME),
                 listens ? state.backlog() : -1,
                 state.file(),
-                messages);
+                messages,
+                listens && state.waiting() > 0 ? PartConnection.takeWaiting(socket, state.waiting(), job) : List.of());
     }
 
     @Override
@@ -108,6 +116,8 @@ public record UnconnectedSocket(
             agent.require("listening on a socket", Nr.LISTEN, fd, backlog);
         }
         agent.call(Nr.CLOSE, fd);
+        waiting.forEach(connection ->
+                new ListenQueue(new NetworkNamespace(ProcessId.of(job.keeper().localPid()))).add(connection));
         if (address.length > 0 && kind.type() == SOCK_DGRAM) {
             job.socketsByName().put(ByteBuffer.wrap(address), copy);
             job.afterFiles(() -> messages.forEach(message -> message.sendTo(address, job)));

@@ -43,7 +43,9 @@ public final class UsedFile {
         /** The file is open for reading under a number that shells use for their scripts. */
         SCRIPT,
         /** The job watches the file with inotify. */
-        WATCHED
+        WATCHED,
+        /** The file is the mailbox of {@link UsedFile#pid}. */
+        MAILBOX
     }
 
     UsedFile(int index, int pid, int fd, Optional<Containers.Place> place) {

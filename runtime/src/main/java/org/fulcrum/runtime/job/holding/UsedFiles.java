@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobFindings;
+import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.holding.UsedFile.Use;
@@ -26,6 +27,7 @@ import org.fulcrum.runtime.platform.Vma;
  * container.
  */
 public final class UsedFiles {
+    private final JobScope scope;
     private final DescriptorPool pool;
     private final Outsiders outsiders;
     private final Containers containers;
@@ -34,7 +36,9 @@ public final class UsedFiles {
     private final Map<String, UsedFile> byMapping = new HashMap<>();
     private final List<Vma> attachments = new ArrayList<>();
 
-    public UsedFiles(DescriptorPool pool, Outsiders outsiders, Containers containers, JobFindings findings) {
+    public UsedFiles(
+            JobScope scope, DescriptorPool pool, Outsiders outsiders, Containers containers, JobFindings findings) {
+        this.scope = scope;
         this.containers = containers;
         this.pool = pool;
         this.outsiders = outsiders;
@@ -78,9 +82,13 @@ public final class UsedFiles {
             obstacle.ifPresent(text -> findings.block(Obstacle.MAPPING, pid, text));
             if (v.systemV()) {
                 attachments.add(v);
+            } else if (v.mailbox()) {
+                if (scope.ownsMailbox().test(pid, v)) {
+                    mapped.put(v.device() + " " + v.inode(), mailbox(pid, v));
+                }
             } else if (obstacle.isEmpty() && v.inode() != 0 && !v.path().equals("/dev/zero")) {
                 String key = v.device() + " " + v.inode();
-                String link = "map_files/" + Long.toHexString(v.start()) + "-" + Long.toHexString(v.end());
+                String link = linkOf(v);
                 UsedFile file = byMapping.computeIfAbsent(key, _ -> ofLink(pid, link));
                 boolean writable = v.shared() && FileCalls.isOpenForWriting("/proc/" + pid + "/" + link);
                 file.note(Use.OPEN, v.shared());
@@ -102,11 +110,23 @@ public final class UsedFiles {
         return List.copyOf(mapped.values());
     }
 
+    private static String linkOf(Vma v) {
+        return "map_files/" + Long.toHexString(v.start()) + "-" + Long.toHexString(v.end());
+    }
+
+    /**
+     * The mailboxes of other processes become empty memory. From that, the library knows that its process has moved.
+     */
+    private MemberFiles.Mapped mailbox(int pid, Vma v) {
+        UsedFile file = ofLink(pid, linkOf(v));
+        file.note(Use.WRITTEN, true);
+        file.note(Use.MAILBOX, true);
+        return new MemberFiles.Mapped(v.device(), v.inode(), file.index(), true);
+    }
+
     private static Optional<String> obstacle(Vma v) {
         String path = v.path();
-        if (v.mailbox()) {
-            return Optional.of("a mailbox cannot get a new home; move the processes one by one");
-        }
+
         if (path.contains("[io_uring]")) {
             return Optional.of("io_uring cannot move; start Julia and Node.js with UV_USE_IO_URING=0");
         }

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job.image;
 
 import java.util.List;
+import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberSettings;
@@ -25,6 +26,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param scratch the entries of these directories, parents first
  * @param outputName file in the working directory for the output of {@code FreedStream}s
  * @param forks in the order of their entries
+ * @param routes what a part knows about the other parts
  */
 public record JobImage(
         @Numbered(1) int firstPid,
@@ -39,7 +41,8 @@ public record JobImage(
         @Numbered(10) List<Relay> relays,
         @Numbered(11) String outputName,
         @Numbered(12) Time time,
-        @Numbered(13) List<Fork> forks) {
+        @Numbered(13) List<Fork> forks,
+        @Numbered(14) List<PartRoute> routes) {
     /** A living process. */
     public record Member(
             @Numbered(1) int pid,

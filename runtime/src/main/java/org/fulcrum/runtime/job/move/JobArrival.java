@@ -83,6 +83,9 @@ public final class JobArrival implements AutoCloseable {
         context.rootBlocker()
                 .or(() -> context.home().refusal(offer.job()).map(Obstacle.REFUSED::blocker))
                 .ifPresent(reasons::add);
+        if (offer.job().isPart()) {
+            reasons.addAll(context.networks().check());
+        }
         if (offer.user().uid() != offer.job().uid()) {
             reasons.add(Obstacle.REFUSED.blocker("the job and its processes have different users"));
         }
@@ -105,7 +108,6 @@ public final class JobArrival implements AutoCloseable {
     }
 
     private void begin(JobMessage.Begin begin) throws IOException {
-        participant.beforeBuild(root());
         handover = handovers.begin(new MoveRecord(
                 begin.moveId(),
                 JobHandover.BUILDING,
@@ -115,6 +117,7 @@ public final class JobArrival implements AutoCloseable {
                 begin.terms(),
                 MoveRecord.Copy.of(ProcessId.NONE, List.of()),
                 ""));
+        context.prepareAncestor(root(), handover.record(), participant);
         StreamServer server = context.moves().server();
         link.send(new JobMessage.Begun(server.issueToken(
                 Frames.PURPOSE_PAGES, server.holderAt(link.stream()), JobLink.STEP_TIMEOUT_MILLIS, pages::complete)));

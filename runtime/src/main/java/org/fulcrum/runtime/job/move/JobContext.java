@@ -1,22 +1,32 @@
 package org.fulcrum.runtime.job.move;
 
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNET;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUTS;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
+import org.fulcrum.runtime.job.network.PartNetwork;
+import org.fulcrum.runtime.job.network.PartNetworks;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.mailbox.JobMailboxes;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.rules.Admission;
@@ -42,6 +52,8 @@ public record JobContext(
         IntFunction<CompletableFuture<MoveResult>> bringHome,
         Agent.Programs programs,
         Pumps pumps,
+        PartNetworks networks,
+        Supplier<PartPeers> parts,
         MoveEstimate estimate,
         MoveActivities activities,
         NeighbourJobs neighbours,
@@ -69,6 +81,28 @@ public record JobContext(
     /** Starts an agent that sees the files of this node, or with a keeper those of its job. */
     public UserAgent agentOf(JobUser user, int keeperPid) {
         return new UserAgent(Agent.start(programs), user, keeperPid);
+    }
+
+    /** Returns the job network of a part that has run on this node. */
+    Optional<PartNetwork> networkOf(Job job) {
+        return networks.ofRunning(job.id()).filter(network -> network.job().epoch() == job.epoch());
+    }
+
+    /** Prepares the agent from which a new copy descends. The record of the move must exist. */
+    void prepareAncestor(Agent root, MoveRecord record, JobParticipant participant) throws IOException {
+        participant.beforeBuild(root);
+        if (record.job().isPart()) {
+            root.enter(
+                    networks.create(record.job(), record.user(), record.moveId())
+                            .namespace()
+                            .holder()
+                            .pid(),
+                    CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWNS);
+        }
+    }
+
+    JobMailboxes mailboxesOf(MoveRecord record) {
+        return new JobMailboxes(moves.mailboxes(), record.user());
     }
 
     Optional<ManagedProcess> managed(int pid) {
@@ -100,7 +134,7 @@ public record JobContext(
     }
 
     /** Connects to the other side of a move, reports the state of this node, and returns the state there. */
-    JobHandover report(MoveRecord record) throws IOException {
+    public JobHandover report(MoveRecord record) throws IOException {
         if (record.image().isEmpty()) {
             try (JobLink link = connect(record.peer())) {
                 return link.report(record);

@@ -11,8 +11,10 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenMember;
+import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.mailbox.JobMailboxes;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.rules.Preflight;
@@ -31,11 +33,14 @@ final class JobFreeze implements AutoCloseable {
 
     private final JobContext context;
     private final Handover handover;
+    private final JobMailboxes mailboxes;
+    private Optional<PartNetwork> closedNetwork = Optional.empty();
     private final Map<Integer, FrozenMember> frozen = new LinkedHashMap<>();
 
     JobFreeze(JobContext context, Handover handover) {
         this.context = context;
         this.handover = handover;
+        mailboxes = context.mailboxesOf(handover.record());
     }
 
     /** Brings the processes home that are away, while the others still run. */
@@ -61,12 +66,17 @@ final class JobFreeze implements AutoCloseable {
         }
     }
 
-    /** Returns all processes of the job, when each of them is frozen or a zombie. */
+    /**
+     * Returns all processes of the job, when each of them is frozen or a zombie. No packet of a job network passes
+     * then.
+     */
     Set<Integer> freeze() throws MoveFailed {
         Set<Integer> earlier = Set.of();
         for (int round = 0; round < MAX_ROUNDS; round++) {
             Set<Integer> members = context.home().members(handover.record().job());
             if (members.equals(earlier)) {
+                closedNetwork = context.networkOf(handover.record().job());
+                closedNetwork.ifPresent(network -> network.close(frozen.keySet()));
                 return members;
             }
             // Parents come first: after vfork(2), a parent stops only when its child has started a program.
@@ -92,7 +102,8 @@ final class JobFreeze implements AutoCloseable {
         try {
             frozen.put(
                     process.pid(),
-                    new FrozenMember(process.pid(), handover.copy().recordOf(process)));
+                    new FrozenMember(
+                            process.pid(), handover.copy().recordOf(process), () -> mailboxes.seal(process.pid())));
         } catch (RuntimeException e) {
             if (!process.awaitEnd(EXIT_TIMEOUT_MILLIS)) {
                 throw e;
@@ -108,6 +119,7 @@ final class JobFreeze implements AutoCloseable {
 
     /** Hands the processes over to their {@code FrozenCopy}. */
     void leaveWaiting() {
+        closedNetwork = Optional.empty();
         for (FrozenMember member : members()) {
             frozen.remove(member.pid());
             member.leaveWaiting();
@@ -116,6 +128,15 @@ final class JobFreeze implements AutoCloseable {
 
     @Override
     public void close() {
+        try {
+            closedNetwork.ifPresent(network -> {
+                network.open();
+                network.wake(frozen.keySet());
+            });
+        } catch (RuntimeException e) {
+            LOG.debug("the job network must open from its record", e);
+        }
+        mailboxes.unseal(members().stream().map(FrozenMember::id).toList());
         for (FrozenMember member : members()) {
             try {
                 member.thaw();

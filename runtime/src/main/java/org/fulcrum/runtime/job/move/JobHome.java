@@ -8,6 +8,8 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobTicket;
 
 /** The node, as moves of jobs see it. Implementations are thread-safe. */
 public interface JobHome {
@@ -46,6 +48,20 @@ public interface JobHome {
 
     /** Returns whether a drain of this node is ordered, so that the machine may shut down at any time. */
     boolean isDrained();
+
+    /** Returns how a job has ended on this node; empty if it has not. True means that the job was lost. */
+    Optional<Boolean> endOf(String jobId);
+
+    /** Records a part that has started on this node, and marks its processes. */
+    void started(Job part);
+
+    /** Records that a job on this node is lost with another of its parts. */
+    void lose(Job part);
+
+    /**
+     * Returns the ticket with which a caller on a node starts the first part of a job in the namespaces of a process.
+     */
+    JobTicket expectPart(JobOwner owner, String callerNode, int holderPid);
 
     /** Records that a job now runs on this node. A restarted runtime may repeat the call. The job may have ended. */
     void arrived(Job job);

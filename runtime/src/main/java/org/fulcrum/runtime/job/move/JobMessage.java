@@ -6,6 +6,8 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.family.EarlyFamily;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -13,6 +15,8 @@ import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.JobUser;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobTicket;
 
 /**
  * The messages on a connection for job moves (docs/engineers/job-moves.md). Their names and fields are part of the
@@ -128,6 +132,40 @@ public sealed interface JobMessage {
 
     /** Connects the two pumps of a relay. Their packets follow. */
     record Connect(String relayId) implements JobMessage {}
+
+    /** Asks for the part that would start on the receiver. The answer is {@link Described}. */
+    record Describe(Job job) implements JobMessage {}
+
+    /** The answer to {@link Describe}. */
+    record Described(Part part) implements JobMessage {}
+
+    /** Creates the network of a job's first part, for a caller on the sender. The answer is {@link Expected}. */
+    record ExpectFirstPart(Job job, JobOwner owner, String callerNode) implements JobMessage {}
+
+    /** The answer to {@link ExpectFirstPart}. */
+    record Expected(JobTicket ticket) implements JobMessage {}
+
+    /**
+     * Starts a further part, with the secret of the job's remote shell. The answer is {@link Answer}, with warnings.
+     */
+    record StartPart(Job job, JobOwner owner, ProcessTerms terms, String secret) implements JobMessage {}
+
+    /**
+     * Gives the part with an id the route of a peer. The answer is that part's own route, {@link Skipped},
+     * {@link PartEnded} or {@link Elsewhere}. See {@code KnownCopies} for {@code isSettled}.
+     */
+    record Announce(String jobId, PartRoute route, boolean isSettled) implements JobMessage {}
+
+    /** The announced copy gets no route. */
+    record Skipped() implements JobMessage {}
+
+    /** Makes the part with an id skip a copy of a peer. The answer is {@link Done} or {@link Elsewhere}. */
+    record Skip(String jobId, PartRoute copy) implements JobMessage {}
+
+    /**
+     * Another part has ended, so the part with this id must end. As a first message, it has the answer {@link Done}.
+     */
+    record PartEnded(String jobId, boolean isLost) implements JobMessage {}
 
     /** A step has succeeded. */
     record Done() implements JobMessage {}

@@ -39,6 +39,9 @@ public interface JobMoves extends JobTransport {
     /** Returns the orders for stored jobs. */
     JobStorage storage();
 
+    /** Returns what starts jobs with a job network. */
+    PartLauncher parts();
+
     /** Runs a short action if a job is moving but not frozen yet. The freeze waits for the action. */
     <T> Optional<T> beforeFreeze(Job job, Supplier<T> action);
 
@@ -79,7 +82,10 @@ public interface JobMoves extends JobTransport {
     /** Returns whether a shutdown may have sent a signal to a process that stands in for a job. May wait for 2 s. */
     boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner);
 
-    /** Returns whether a process is a pump, a stub, a child of a stub, or a part of a frozen copy. */
+    /**
+     * Returns whether a process is a pump, a helper of a job network, a stub, a child of a stub, or a part of a frozen
+     * copy.
+     */
     boolean owns(int pid);
 
     /** Returns the id of the job for which a process of this node is the stub. */

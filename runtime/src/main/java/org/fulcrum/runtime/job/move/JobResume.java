@@ -143,7 +143,7 @@ public final class JobResume {
                     .check(agent, options.acceptsChangedFiles())
                     .ifPresent(warnings::add);
             JobParticipant participant = context.home().participantOf(label.job());
-            participant.beforeBuild(root);
+            context.prepareAncestor(root, handover.record(), participant);
             new NewCopy(context, records, root, handover, participant)
                     .build(reader, Staging.NONE, () -> {}, () -> beginCommit(progress));
         }

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.caller.Stub;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
+import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -27,6 +28,8 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
         switch (record.state()) {
             case KEPT -> {
                 dropNewPumps();
+                context.mailboxesOf(record).unseal(copy.processes());
+                openNetwork(context.networkOf(record.job()));
                 copy.resume();
             }
             case RUNNING -> run();
@@ -34,8 +37,17 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
             case DISCARDED -> {
                 dropNewPumps();
                 dropKeeper(Optional.of(record));
+                context.networks().ofMove(record.moveId()).ifPresent(context.networks()::remove);
             }
             default -> throw new IllegalStateException("the move has not ended");
+        }
+    }
+
+    private void openNetwork(Optional<PartNetwork> network) throws IOException {
+        if (network.isPresent()) {
+            network.get().open();
+            context.parts().get().connect(network.get());
+            network.get().wake(copy.processes().stream().map(ProcessId::pid).toList());
         }
     }
 
@@ -46,6 +58,10 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
     private void run() throws IOException {
         context.reached(JobFaultPoint.JOB_RUNNING);
         context.home().arrived(record.job());
+        context.mailboxesOf(record).show(copy.processes());
+        Optional<PartNetwork> network = context.networks().ofMove(record.moveId());
+        network.ifPresent(created -> created.begin(record.job()));
+        openNetwork(network);
         copy.resume();
         for (int pid : context.home().members(record.job())) {
             try {
@@ -64,6 +80,7 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
                 .drop(pump -> pump.isAtJob()
                         && pump.jobId().equals(record.job().id())
                         && pump.process().isAlive());
+        context.networkOf(record.job()).ifPresent(context.networks()::remove);
         LateSignals signals = new LateSignals(context);
         List<JobMessage.MemberSignal> late = signals.take(record, copy);
         dropCopy();
@@ -72,6 +89,7 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
 
     private void dropCopy() throws IOException {
         List<ProcessId> processes = copy.processes();
+        context.mailboxesOf(record).forward(processes, record.peer());
         processes.forEach(process -> context.managed(process.pid()).ifPresent(context.processes()::removeEnded));
         if (context.hasStub(record)) {
             List<ProcessId> others = processes.stream()

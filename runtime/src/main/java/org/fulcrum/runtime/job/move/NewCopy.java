@@ -6,6 +6,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.OptionalInt;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobFaultPoint;
@@ -14,6 +15,7 @@ import org.fulcrum.runtime.job.copy.JobBuilder;
 import org.fulcrum.runtime.job.copy.Staging;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.image.ImageReader;
+import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -72,6 +74,13 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
     private JobBuilder.Observer observer(Step afterFiles) {
         return new JobBuilder.Observer() {
             @Override
+            public void described(JobImage image) {
+                context.networks()
+                        .ofMove(handover.record().moveId())
+                        .ifPresent(network -> network.remember(image.routes()));
+            }
+
+            @Override
             public void keeperCreated(ProcessId keeper) {
                 handover.claim(keeper);
             }
@@ -79,6 +88,11 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
             @Override
             public void relayCreated(Relay relay, int pipe, int directory) throws IOException {
                 context.pumps().start(root, handover.record().pumpOwner(), relay, pipe, OptionalInt.of(directory));
+            }
+
+            @Override
+            public Path createMailbox(String path, ProcessId owner) throws IOException {
+                return context.mailboxesOf(handover.record()).create(path, owner);
             }
 
             @Override

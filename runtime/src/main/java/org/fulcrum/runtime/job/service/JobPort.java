@@ -20,7 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the connections that other nodes of the site open for job moves. The first message selects the service. */
-record JobPort(JobContext context, Handovers handovers, MoveRecords records, RelayLink relays) {
+record JobPort(
+        JobContext context,
+        Handovers handovers,
+        MoveRecords records,
+        RelayLink relays,
+        PartRoutes routes,
+        PartStarts starts) {
     private static final Logger LOG = LoggerFactory.getLogger(JobPort.class);
 
     void serve(FrameStream stream) throws IOException {
@@ -59,6 +65,18 @@ record JobPort(JobContext context, Handovers handovers, MoveRecords records, Rel
                 link.send(new JobMessage.Done());
             }
             case JobMessage.Connect connect -> relays.serve(link, connect.relayId());
+            case JobMessage.Describe question -> link.send(starts.describe(question.job()));
+            case JobMessage.ExpectFirstPart order -> {
+                requireSender(link, Optional.of(order.callerNode()));
+                link.send(starts.expect(order));
+            }
+            case JobMessage.StartPart order -> link.send(starts.start(order));
+            case JobMessage.Announce peer -> {
+                requireSender(link, Optional.of(peer.route().node()));
+                link.send(routes.answer(peer));
+            }
+            case JobMessage.Skip skip -> link.send(routes.answer(skip));
+            case JobMessage.PartEnded end -> link.send(routes.answer(end));
             default -> throw new IOException("a connection cannot begin with this message");
         }
     }

@@ -43,7 +43,9 @@ import org.fulcrum.runtime.job.move.MoveRecord;
 import org.fulcrum.runtime.job.move.MoveRecords;
 import org.fulcrum.runtime.job.move.NeighbourJobs;
 import org.fulcrum.runtime.job.move.NodeDestination;
+import org.fulcrum.runtime.job.move.PartLauncher;
 import org.fulcrum.runtime.job.move.StoreDestination;
+import org.fulcrum.runtime.job.network.PartNetworks;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -71,13 +73,20 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     private final Function<JobHome, JobContext> contextOf;
     private final MoveRecords records;
     private final Pumps pumps;
+    private final PartNetworks networks;
     private final Map<ProcessId, String> jobsByStub = new ConcurrentHashMap<>();
     private final Map<String, ReturnState> returns = new ConcurrentHashMap<>();
     private final Set<String> ordered = ConcurrentHashMap.newKeySet();
     private volatile Optional<Started> started = Optional.empty();
 
     private record Started(
-            JobContext context, Handovers handovers, ShutdownSignals shutdown, RelayLink relays, JobStorage storage) {}
+            JobContext context,
+            Handovers handovers,
+            ShutdownSignals shutdown,
+            RelayLink relays,
+            JobStorage storage,
+            PartRoutes routes,
+            PartStarts starts) {}
 
     /** Reads the records of earlier moves. {@code bringHome} starts the homecoming of a process. */
     public NodeJobMoves(
@@ -93,6 +102,12 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         Agent.Programs programs = new Agent.Programs(
                 NativePrograms.unpack("fulcrum-job", directory), NativePrograms.unpack("fulcrum-keeper", directory));
         pumps = new Pumps(settings.runDirectory());
+        networks = new PartNetworks(
+                settings.nodeName(),
+                settings.streamAddress(),
+                settings.runDirectory(),
+                programs,
+                NativePrograms.unpack("fulcrum-part", directory));
         records = new MoveRecords(settings.stateDirectory());
         contextOf = home -> new JobContext(
                 settings,
@@ -102,6 +117,8 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                 bringHome,
                 programs,
                 pumps,
+                networks,
+                () -> started.orElseThrow().routes(),
                 estimate,
                 activities,
                 new NeighbourJobs(home, records),
@@ -113,21 +130,28 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         JobContext context = contextOf.apply(home);
         Handovers handovers = new Handovers(context, records, this::connectCaller);
         RelayLink relays = new RelayLink(context, handovers);
+        PartRoutes routes = new PartRoutes(context, handovers, records);
+        PartStarts starts = new PartStarts(context, routes);
         started = Optional.of(new Started(
                 context,
                 handovers,
                 new ShutdownSignals(home::isDrained),
                 relays,
-                new NodeJobStorage(context, handovers, records)));
+                new NodeJobStorage(context, handovers, records),
+                routes,
+                starts));
         try {
             handovers().takeOver();
+            routes.takeOver();
             records.removeOld();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot continue the moves of jobs: " + e.getMessage(), e);
         }
         context.moves()
                 .server()
-                .serve(Frames.PURPOSE_JOB_MOVE, new JobPort(context, handovers, records, relays)::serve);
+                .serve(
+                        Frames.PURPOSE_JOB_MOVE,
+                        new JobPort(context, handovers, records, relays, routes, starts)::serve);
     }
 
     private JobContext context() {
@@ -137,6 +161,11 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     @Override
     public JobStorage storage() {
         return started.orElseThrow().storage();
+    }
+
+    @Override
+    public PartLauncher parts() {
+        return started.orElseThrow().starts();
     }
 
     private Handovers handovers() {
@@ -311,6 +340,9 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                         "not-in-doubt",
                         "job " + jobId + " is not in doubt on " + context().self()));
         try {
+            if (resumes && handover.record().state().isOfOldHome()) {
+                started.orElseThrow().routes().skipNewCopy(handover.record());
+            }
             handover.resolve(resumes);
         } catch (IOException | RuntimeException e) {
             throw new OperatorException("in-doubt", "job " + jobId + " stays frozen: " + Failures.describe(e));
@@ -356,7 +388,8 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public boolean owns(int pid) {
-        return pumps.find(pump -> pump.process().pid() == pid).stream()
+        return networks.owns(pid)
+                || pumps.find(pump -> pump.process().pid() == pid).stream()
                         .anyMatch(pump -> pump.process().exists())
                 || (open().findAny().isPresent() || !jobsByStub.isEmpty())
                         && ProcessId.lineOf(pid)
@@ -378,5 +411,6 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         while (open().anyMatch(handover -> handover.doubt().isEmpty()) && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
+        started.ifPresent(parts -> parts.routes().close());
     }
 }

@@ -40,6 +40,8 @@ public final class Agent implements SystemCalls, AutoCloseable {
     private static final int ORDER_FORK = -2;
     private static final int ORDER_KEEP = -3;
     private static final int ORDER_PUMP = -4;
+    private static final int ORDER_HOLD = -5;
+    private static final int ORDER_EXECUTE = -6;
 
     /** Timeout for one call. A file server may not answer, and the job may be frozen meanwhile. */
     private static final long TIMEOUT_SECONDS = 60;
@@ -205,6 +207,25 @@ public final class Agent implements SystemCalls, AutoCloseable {
     public void keep(int firstPid, int statusFile) {
         require("starting the keeper", ORDER_KEEP, firstPid, give(statusFile));
         close();
+    }
+
+    /** Lets the agent outlive the runtime. It keeps its namespaces and descriptors until it is killed. */
+    public void hold() {
+        require("starting a holder of namespaces", ORDER_HOLD);
+        close();
+    }
+
+    /** Lets the agent become a program without standard streams. The first word is the program's path. */
+    public void execute(List<String> words) {
+        require("starting " + words.getFirst(), ORDER_EXECUTE, String.join("\0", words), words.size());
+        close();
+    }
+
+    /** Lets the agent enter namespaces of a process. {@code kinds} has flags of clone(2). */
+    public void enter(int pid, int kinds) {
+        int process = require("finding process " + pid, Nr.PIDFD_OPEN, pid, 0);
+        require("entering the namespaces of process " + pid, Nr.SETNS, process, kinds);
+        call(Nr.CLOSE, process);
     }
 
     /** Lets the agent outlive the runtime as a pump. native-btl/keeper/pump.h explains the arguments. */

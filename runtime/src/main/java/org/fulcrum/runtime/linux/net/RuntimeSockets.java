@@ -9,7 +9,9 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
 
 /**
  * Marks the sockets that a runtime creates in a deputy, so that the next runtime can distinguish them from the
@@ -21,6 +23,12 @@ public final class RuntimeSockets {
     /** Value of the mark, which no program has a reason to set. */
     private static final int MARK = 0x4675_6c63;
 
+    /** The C library reserves this signal, so no program chooses it. */
+    private static final int LANE_SIGNAL = 33;
+
+    private static final int F_SETSIG = 10;
+    private static final int F_GETSIG = 11;
+
     private RuntimeSockets() {}
 
     /** Marks a socket through a copy of its descriptor, and closes the copy. Ignores a negative errno. */
@@ -29,6 +37,16 @@ public final class RuntimeSockets {
             Descriptors.setOption(copy, SOL_SOCKET, SO_RCVLOWAT, MARK);
             Descriptors.close(copy);
         }
+    }
+
+    /** Marks a direct connection between two mailboxes. The signal has no effect without O_ASYNC. */
+    public static void markAsLane(int fd) {
+        Kernel.call(Nr.FCNTL, fd, F_SETSIG, LANE_SIGNAL);
+    }
+
+    /** Returns whether a descriptor of the runtime is a direct connection between two mailboxes. */
+    public static boolean isLane(int fd) {
+        return Kernel.call(Nr.FCNTL, fd, F_GETSIG) == LANE_SIGNAL;
     }
 
     /** Returns the numbers of the marked descriptors of a process. */

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.Privileges;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
@@ -247,7 +248,7 @@ public final class ManagedProcesses implements AutoCloseable {
         }
         forwardedCalls.addAndGet(process.takeNewCalls());
         processes.remove(process.pid(), process);
-        mailboxes.removeMailboxes(process.key(), process.uid());
+        mailboxes.removeEnded(new ProcessId(process.pid(), process.startTicks()), process.uid());
         onChange.run();
     }
 
@@ -267,7 +268,7 @@ public final class ManagedProcesses implements AutoCloseable {
         process.setAway(null);
         lostSince.put(process.pid(), System.nanoTime());
         Signals.send(process.pid(), SIGKILL);
-        mailboxes.removeMailboxes(process.key(), process.uid());
+        mailboxes.removeEnded(new ProcessId(process.pid(), process.startTicks()), process.uid());
         if (away != null) {
             away.link().release();
             stopServing(away);

@@ -24,6 +24,9 @@ public interface Peers {
      */
     MailboxLocation locateMailbox(String node, MailboxQuery query) throws OperatorException;
 
+    /** Returns the known nodes of the local site. */
+    List<String> siteNodes();
+
     /** Returns whether another node is known and belongs to the local site. */
     boolean isInLocalSite(String node);
 

@@ -13,7 +13,6 @@ import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.state.UsageReader;
-import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.rules.Finding;
@@ -141,7 +140,7 @@ final class HomeSource implements MoveSource, StoppedProcess {
 
     @Override
     public ProcessImage forTarget(ProcessImage actual) {
-        return Mailboxes.imageForMove(process.key(), actual);
+        return context.mailboxes().imageForMove(process.key(), actual);
     }
 
     @Override

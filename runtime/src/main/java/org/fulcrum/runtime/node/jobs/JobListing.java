@@ -99,7 +99,8 @@ record JobListing(
                 scratch(job),
                 slurm(job),
                 scratchReturn(job, view),
-                null);
+                null,
+                JobRow.partsOf(job));
     }
 
     private JobRow closed(JobEntry entry, Visibility view) {
@@ -126,11 +127,12 @@ record JobListing(
                     List.of(),
                     slurm(job),
                     scratchReturn(job, view),
-                    null);
+                    null,
+                    JobRow.partsOf(job));
         }
         Integer raw = entry.waitStatus();
         String detail = switch (entry.stage()) {
-            case LOST -> "died with its machine or its keeper";
+            case LOST -> job.parts().size() > 1 ? "one of its parts has died" : "died with its machine or its keeper";
             case MERGED -> "is now a part of job " + entry.successor();
             default -> raw == null ? "status unknown" : "";
         };
@@ -152,7 +154,8 @@ record JobListing(
                 scratch(job),
                 slurm(job),
                 scratchReturn(job, view),
-                null);
+                null,
+                JobRow.partsOf(job));
     }
 
     /** A name can reveal as much as an argument. */

@@ -99,7 +99,9 @@ final class JobRegistry implements JobSource, AutoCloseable {
         if (tree.contains((int) ProcessHandle.current().pid())
                 || tree.stream().anyMatch(moves::owns)
                 || !ProcFs.realId(pid, "Tgid").equals(Optional.of(pid))
-                || inner.stream().anyMatch(job -> job.keeperPid() != 0 || job.uid() != uid || isClaimed(job.id()))) {
+                || inner.stream()
+                        .anyMatch(job ->
+                                job.keeperPid() != 0 || job.isPart() || job.uid() != uid || isClaimed(job.id()))) {
             throw new OperatorException(
                     "not-manageable",
                     "process " + pid + " cannot become a job: it is a thread, or its tree contains the runtime,"
@@ -123,7 +125,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
                 inner);
     }
 
-    private Job add(Job job, List<Job> inner) {
+    Job add(Job job, List<Job> inner) {
         synchronized (this) {
             // The ranks of one mpirun register at the same time.
             for (Job other : running()) {
@@ -150,7 +152,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
     }
 
     /** Avoids the marks of all known jobs, because the daemons of an ended job may still run. */
-    private String newId() {
+    String newId() {
         Set<JobMark> used =
                 entries().stream().map(entry -> JobMark.ofJob(entry.job().id())).collect(Collectors.toSet());
         return Stream.generate(this::randomId)
@@ -221,6 +223,19 @@ final class JobRegistry implements JobSource, AutoCloseable {
         if (isLost) {
             onLoss.accept(job);
         }
+    }
+
+    /** Records that a running part is lost with another part. */
+    void lose(Job job) {
+        synchronized (this) {
+            Optional<JobEntry> entry = runningEntry(job);
+            if (entry.isEmpty()) {
+                return;
+            }
+            table.put(entry.get().closed(JobEntry.Stage.LOST, "", OptionalInt.empty()));
+        }
+        unsynced.set(true);
+        onLoss.accept(job);
     }
 
     /** The keeper stores the status while the first process is a zombie. Waits at most 30 s for that. */

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.jobs;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param slurm null if the job has not started in a job of Slurm
  * @param scratchReturn the report of the first home; null if the job has no stub, or its files have returned
  * @param stored null unless the job is in the checkpoint directory
+ * @param parts empty without a job network. A node reports a further part as a job, with only its own entry
  */
 public record JobRow(
         String id,
@@ -37,7 +39,8 @@ public record JobRow(
         List<String> scratchDirectories,
         @Nullable Slurm slurm,
         @Nullable ReturnState scratchReturn,
-        @Nullable Stored stored) {
+        @Nullable Stored stored,
+        List<PartRow> parts) {
     public static final String RUNNING = "running";
     public static final String MOVING = "moving";
     public static final String IN_DOUBT = "in-doubt";
@@ -53,6 +56,23 @@ public record JobRow(
      * @param node the node on which the process runs
      */
     public record Member(int pid, int parent, String node, String command) {}
+
+    /** Nodes of release 0.2 report no parts. */
+    public JobRow {
+        parts = Objects.requireNonNullElse(parts, List.of());
+    }
+
+    /** One part of a job. {@code name} is its first node. */
+    public record PartRow(String name, String id, String state, String home, int pid, List<Member> processes) {}
+
+    /** Returns the parts as the node of one part knows them. Only the first part names the others. */
+    static List<PartRow> partsOf(Job job) {
+        return IntStream.range(0, job.parts().size())
+                .filter(position -> job.position() == 0 || position == job.position())
+                .mapToObj(position -> new PartRow(
+                        job.parts().get(position).name(), job.idOfPart(position), UNREACHABLE, "", 0, List.of()))
+                .toList();
+    }
 
     /** The Slurm job of a job, and what its processes have used on hosts. */
     public record Slurm(String id, AwayUsage away) {}
@@ -99,6 +119,7 @@ public record JobRow(
                 scratchDirectories,
                 slurm,
                 report,
-                stored);
+                stored,
+                parts);
     }
 }

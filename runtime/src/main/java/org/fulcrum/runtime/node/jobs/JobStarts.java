@@ -8,9 +8,16 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.PartLauncher;
 import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +36,11 @@ public final class JobStarts {
 
     private final JobRegistry registry;
     private final Ranks ranks;
+    private final JobMoves moves;
     private final IntFunction<String> userNames;
 
-    JobStarts(JobRegistry registry, IntFunction<String> userNames, Ranks ranks) {
+    JobStarts(JobRegistry registry, IntFunction<String> userNames, Ranks ranks, JobMoves moves) {
+        this.moves = moves;
         this.ranks = ranks;
         this.registry = registry;
         this.userNames = userNames;
@@ -61,6 +70,51 @@ public final class JobStarts {
         } catch (OperatorException | IOException failed) {
             LOG.debug("process {} runs without a job: {}", pid, failed.getMessage());
             return Optional.empty();
+        }
+    }
+
+    /**
+     * Prepares a job with a part on each of some nodes. Returns the ticket with which its caller starts the first part.
+     */
+    public JobTicket prepareParts(String name, List<String> nodes, JobOwner owner) throws OperatorException {
+        Job job = new Job(
+                registry.newId(),
+                shortened(name, MAX_NAME_CHARS),
+                "",
+                owner.uid(),
+                userNames.apply(owner.uid()),
+                System.currentTimeMillis(),
+                1,
+                0,
+                0,
+                0,
+                "");
+        try {
+            return moves.parts().prepare(job, nodes, owner);
+        } catch (IOException failed) {
+            throw new OperatorException(Obstacle.REFUSED.code(), Failures.describe(failed));
+        }
+    }
+
+    /** Returns whether a process is in a job network. */
+    public boolean isInNetwork(int pid) {
+        return moves.parts().isInNetwork(pid);
+    }
+
+    /**
+     * If a {@code fulcrum-run} begins a job with a job network, starts the other parts. Must precede {@link #launched}.
+     */
+    public Optional<PartLauncher.FirstPart> launchedAsPart(int pid, ProcessTerms terms) throws OperatorException {
+        try {
+            return moves.parts()
+                    .launched(
+                            pid,
+                            shortened(
+                                    program(new String(ProcFs.bytes(pid, "cmdline"), StandardCharsets.UTF_8)),
+                                    MAX_COMMAND_CHARS),
+                            terms);
+        } catch (IOException failed) {
+            throw new OperatorException(Obstacle.REFUSED.code(), Failures.describe(failed));
         }
     }
 

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -34,11 +35,15 @@ import org.fulcrum.runtime.node.slurm.NodeSlurm;
 import org.fulcrum.runtime.node.slurm.SlurmWatch;
 import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.remotestart.JobConnections;
+import org.fulcrum.runtime.remotestart.JobOwner;
 import org.fulcrum.runtime.remotestart.JobRules;
+import org.fulcrum.runtime.remotestart.JobTicket;
+import org.fulcrum.runtime.remotestart.JobTickets;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.JobSteering;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.RoleResolver;
 
@@ -57,6 +62,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             RoleResolver people,
             Supplier<JobRules> rules,
             JobConnections connections,
+            JobTickets tickets,
             NodeArchive archive,
             NodeSlurm slurm,
             InetSocketAddress streamPort,
@@ -141,7 +147,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     public JobStarts starts() {
-        return new JobStarts(registry, this::userName, overview.ranks());
+        return new JobStarts(registry, this::userName, overview.ranks(), parts.moves);
     }
 
     public JobSteering.Jobs forBalance() {
@@ -396,6 +402,30 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     @Override
     public boolean isDrained() {
         return parts.nodeDrain.isDrainStored();
+    }
+
+    @Override
+    public Optional<Boolean> endOf(String jobId) {
+        return registry.entry(jobId)
+                .map(JobEntry::stage)
+                .filter(Set.of(JobEntry.Stage.ENDED, JobEntry.Stage.LOST)::contains)
+                .map(JobEntry.Stage.LOST::equals);
+    }
+
+    @Override
+    public void started(Job part) {
+        Job unusedSame = registry.add(part, List.of());
+    }
+
+    @Override
+    public void lose(Job part) {
+        registry.lose(part);
+    }
+
+    @Override
+    public JobTicket expectPart(JobOwner owner, String callerNode, int holderPid) {
+        return parts.tickets.expect(
+                owner, Identity.node(parts.membership.partnerSites().site(), callerNode), OptionalInt.of(holderPid));
     }
 
     @Override

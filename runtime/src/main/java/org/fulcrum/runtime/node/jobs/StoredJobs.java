@@ -132,7 +132,8 @@ record StoredJobs(
                 List.of(),
                 job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), AwayUsage.NONE) : null,
                 null,
-                image);
+                image,
+                JobRow.partsOf(job));
     }
 
     static long storedMillis(StoreEntry entry) {

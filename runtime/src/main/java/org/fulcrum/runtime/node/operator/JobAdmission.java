@@ -1,13 +1,14 @@
 package org.fulcrum.runtime.node.operator;
 
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.remotestart.JobOwner;
 import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.remotestart.JobTicket;
+import org.fulcrum.runtime.remotestart.JobTickets;
 import org.fulcrum.runtime.security.Identity;
 
 /**
@@ -17,7 +18,7 @@ import org.fulcrum.runtime.security.Identity;
  * @param rules settings of this node
  * @param tickets opens the stream port for one job of an owner, whose caller is on the given node
  */
-public record JobAdmission(String self, Supplier<JobRules> rules, BiFunction<JobOwner, Identity, JobTicket> tickets) {
+public record JobAdmission(String self, Supplier<JobRules> rules, JobTickets tickets) {
     /** Returns a ticket, or throws the error {@code job-refused} with the reason. */
     JobTicket admit(JobOwner owner, Identity callerNode, NodeAvailability availability) throws OperatorException {
         Optional<String> refusal =
@@ -25,6 +26,6 @@ public record JobAdmission(String self, Supplier<JobRules> rules, BiFunction<Job
         if (refusal.isPresent()) {
             throw new OperatorException("job-refused", self + " " + refusal.get());
         }
-        return tickets.apply(owner, callerNode);
+        return tickets.expect(owner, callerNode, OptionalInt.empty());
     }
 }

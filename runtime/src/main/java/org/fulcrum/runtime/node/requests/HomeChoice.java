@@ -34,7 +34,20 @@ sealed interface HomeChoice {
             throws OperatorException {
         Optional<ClusterOperator.NodeParts> node = member.nodeParts();
         if (node.isEmpty()) {
+            if (fields.optionalText("nodes").isPresent()) {
+                throw new OperatorException("observer", member.self() + " runs no programs");
+            }
             return new ThisNode(false, Optional.empty());
+        }
+        if (fields.optionalText("nodes").isPresent()) {
+            return PartChoice.of(node.get(), fields, caller);
+        }
+        if (node.get().jobs().starts().isInNetwork(caller.pid())) {
+            return new ThisNode(
+                    fields.optionalText("home").equals(Optional.of("chosen")),
+                    fields.optionalText("home")
+                            .filter("best"::equals)
+                            .map(_ -> "it belongs to a job with a job network"));
         }
         boolean bestByDefault = node.get().jobRules().get().bestHomeByDefault() && !hasOwnPlacement(fields, caller);
         return switch (fields.optionalText("home").orElse(bestByDefault ? "best" : "here")) {

@@ -6,17 +6,26 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
@@ -26,6 +35,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.jobs.JobRow;
 import org.fulcrum.runtime.node.jobs.JobSurvey;
+import org.fulcrum.runtime.node.jobs.PartRows;
 import org.fulcrum.runtime.node.jobs.SiteJobs;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
@@ -44,6 +54,8 @@ record JobVerbs(
         int callerPid,
         UnaryOperator<ProcessKey> launchedProcess,
         MoveReply reply) {
+    private static final Pattern PART = Pattern.compile("(j-[a-z0-9]+|slurm/[^/]+)/(.+)");
+
     /** A signal waits at most this time for the end of a move. */
     private static final long KILL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -78,14 +90,14 @@ record JobVerbs(
 
     private JsonObject list() throws OperatorException {
         JobSurvey survey = fields.optionalText("job").isPresent()
-                ? find(id())
+                ? find(Job.wholeId(id()))
                 : new SiteJobs(member.membership()).survey("", view.reader());
         JsonObject answer = LocalReplies.ok(
                 "jobs",
                 JobJson.GSON.toJsonTree(
                         fields.optionalText("job").isPresent()
-                                ? visibleJobs(survey)
-                                : withoutEndedInSlurm(visibleJobs(survey))));
+                                ? PartRows.join(withParts(visibleJobs(survey)))
+                                : withoutEndedInSlurm(PartRows.join(visibleJobs(survey)))));
         answer.add("answered", JobJson.GSON.toJsonTree(survey.answered()));
         answer.add("silent", JobJson.GSON.toJsonTree(survey.silent()));
         answer.addProperty("self", member.self());
@@ -139,6 +151,38 @@ record JobVerbs(
         return LocalReplies.ok("shutdown", new JsonPrimitive(isOfShutdown));
     }
 
+    /** Adds the other parts that are known to the first parts among some jobs. */
+    private List<JobRow> withParts(List<JobRow> jobs) {
+        Set<String> ids = jobs.stream()
+                .flatMap(job -> job.parts().stream().skip(1))
+                .map(JobRow.PartRow::id)
+                .collect(Collectors.toSet());
+        return ids.isEmpty()
+                ? jobs
+                : Stream.concat(
+                                jobs.stream(),
+                                visibleJobs(new SiteJobs(member.membership()).survey("", view.reader())).stream()
+                                        .filter(job -> ids.contains(job.id())))
+                        .toList();
+    }
+
+    /** Returns all parts of the named job, the first one first. An order for all must miss none. */
+    private List<JobRow> allParts() throws OperatorException {
+        JobRow first = knownJob(Job.wholeId(id()));
+        List<JobRow> parts = withParts(List.of(first));
+        if (parts.size() < first.parts().size()) {
+            throw new OperatorException(
+                    JobRow.UNREACHABLE,
+                    "a part of job " + first.id() + " is on a node that does not answer; see `fulcrum jobs`");
+        }
+        return parts;
+    }
+
+    /** Returns whether the request names a job by an id, and neither one of its parts nor one of its processes. */
+    private boolean namesWholeJob() throws OperatorException {
+        return fields.text("job").matches("j-[a-z0-9]{12}|slurm/[^/]+");
+    }
+
     private List<JobRow> visibleJobs(JobSurvey survey) {
         return survey.jobs().stream()
                 .filter(job -> view.seesProgramsOf(job.uid()))
@@ -147,8 +191,19 @@ record JobVerbs(
 
     private JsonObject explain() throws OperatorException {
         JobRow job = livingJob(id());
-        JsonElement verdict = ask(job.home(), new JobRequest.Explain(move(job, optionalText("to"))));
-        return LocalReplies.ok("verdict", SnapshotJson.verdict(JobJson.GSON.fromJson(verdict, Verdict.class)));
+        if (job.parts().size() < 2 || !namesWholeJob()) {
+            return LocalReplies.ok("verdict", SnapshotJson.verdict(explain(job)));
+        }
+        SequencedMap<String, Verdict> verdicts = new LinkedHashMap<>();
+        for (JobRow part : allParts()) {
+            verdicts.put(part.parts().getFirst().name(), explain(requireLiving(part)));
+        }
+        return LocalReplies.ok("verdict", SnapshotJson.verdict(PartOrders.sum(verdicts)));
+    }
+
+    private Verdict explain(JobRow job) throws OperatorException {
+        return JobJson.GSON.fromJson(
+                ask(job.home(), new JobRequest.Explain(move(job, optionalText("to")))), Verdict.class);
     }
 
     /** Cancels the move of a process. If the process itself does not move, cancels the move of its job. */
@@ -198,44 +253,93 @@ record JobVerbs(
 
     private JsonObject migrate() throws OperatorException, IOException {
         JobRow job = livingJob(id());
+        if (job.parts().size() > 1 && namesWholeJob()) {
+            throw new OperatorException(
+                    "has-parts",
+                    "job " + job.id() + " has " + job.parts().size() + " parts, which move one by one; name one, as in "
+                            + job.id() + "/" + job.parts().getLast().name());
+        }
         return await(
-                job.home(), job, new JobRequest.Migrate(move(job, fields.text("to")), MoveReply.pauseMillis(fields)));
+                job,
+                order(job.home(), new JobRequest.Migrate(move(job, fields.text("to")), MoveReply.pauseMillis(fields))));
     }
 
-    private JsonObject await(String node, JobRow job, JobRequest order) throws OperatorException, IOException {
-        JsonObject answer = reply.await(
-                move -> move.job().equals(Optional.of(job.id())),
-                member.requests().moveJob(node, order, view.reader()));
+    private CompletableFuture<MoveResult> order(String node, JobRequest order) {
+        return member.requests().moveJob(node, order, view.reader());
+    }
+
+    private JsonObject await(JobRow job, CompletableFuture<MoveResult> result) throws OperatorException, IOException {
+        JsonObject answer = reply.await(move -> move.job().equals(Optional.of(job.id())), result);
         answer.addProperty("job", job.id());
         return answer;
     }
 
-    /** A job that is stored already counts as a success, so that a script can repeat the order. */
+    /**
+     * A job that is stored already counts as a success, so that a script can repeat the order. If one part stays, the
+     * others resume.
+     */
     private JsonObject hibernate() throws OperatorException, IOException {
-        JobRow job = knownJob(id());
-        JobRow.Stored image = job.stored();
-        if (image != null && image.resumingOn().isEmpty() && (job.detail().isEmpty() || job.slurm() != null)) {
-            JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(job.id()));
+        List<JobRow> all = allParts();
+        List<JobRow> parts = new ArrayList<>();
+        for (JobRow part : all) {
+            if (!isAtRest(part)) {
+                parts.add(requireLiving(part));
+            }
+        }
+        if (parts.isEmpty()) {
+            JsonObject answer =
+                    LocalReplies.ok("job", new JsonPrimitive(all.getFirst().id()));
             answer.addProperty("accepted", true);
             return answer;
         }
+        List<CompletableFuture<MoveResult>> moves = parts.stream()
+                .map(part -> order(part.home(), new JobRequest.Hibernate(part.id(), part.pid(), fields.flag("nohup"))))
+                .toList();
         return await(
-                requireLiving(job).home(), job, new JobRequest.Hibernate(job.id(), job.pid(), fields.flag("nohup")));
+                all.getFirst(),
+                PartOrders.together(moves)
+                        .whenCompleteAsync(
+                                (result, _) -> {
+                                    if (result == null || !result.succeeded()) {
+                                        IntStream.range(0, parts.size())
+                                                .filter(i -> moves.get(i).state() == Future.State.SUCCESS
+                                                        && moves.get(i)
+                                                                .resultNow()
+                                                                .succeeded())
+                                                .mapToObj(parts::get)
+                                                .map(part -> order(
+                                                        part.home(),
+                                                        new JobRequest.Resume(part.id(), part.home(), false, false)))
+                                                .toList()
+                                                .forEach(CompletableFuture::join);
+                                    }
+                                },
+                                Thread::startVirtualThread));
+    }
+
+    private static boolean isAtRest(JobRow job) {
+        JobRow.Stored image = job.stored();
+        return image != null && image.resumingOn().isEmpty() && (job.detail().isEmpty() || job.slurm() != null);
     }
 
     private JsonObject resume() throws OperatorException, IOException {
-        JobRow job = knownJob(id());
-        if (!job.state().equals(JobRow.STORED)) {
+        List<JobRow> all = namesWholeJob() ? allParts() : List.of(knownJob(id()));
+        JobRow job = all.getFirst();
+        String node = storingNode();
+        String to = fields.text("to");
+        List<CompletableFuture<MoveResult>> moves = all.stream()
+                .filter(part -> part.state().equals(JobRow.STORED))
+                .map(part -> order(
+                        node,
+                        new JobRequest.Resume(part.id(), to, fields.flag("force"), fields.flag("allowCpuMismatch"))))
+                .toList();
+        if (moves.isEmpty()) {
             throw new OperatorException(
                     "not-stored",
                     "job " + job.id() + " is not stored, but " + job.state()
                             + (job.detail().isEmpty() ? "" : ": " + job.detail()));
         }
-        return await(
-                storingNode(),
-                job,
-                new JobRequest.Resume(
-                        job.id(), fields.text("to"), fields.flag("force"), fields.flag("allowCpuMismatch")));
+        return await(job, PartOrders.together(moves));
     }
 
     private String storingNode() throws OperatorException {
@@ -263,22 +367,42 @@ record JobVerbs(
         return LocalReplies.ok("nodes", reports);
     }
 
+    /**
+     * The first part comes first, so that its script does not continue after the death of another part. The others may
+     * end with it.
+     */
     private JsonObject kill() throws OperatorException {
-        String id = id();
+        JobRow job = knownJob(id());
+        int count = kill(job.id());
+        for (JobRow.PartRow part : job.parts().stream()
+                .skip(namesWholeJob() ? 1 : Integer.MAX_VALUE)
+                .toList()) {
+            try {
+                count += kill(part.id());
+            } catch (OperatorException failed) {
+                if (!failed.code().equals(JobRow.ENDED)) {
+                    throw failed;
+                }
+            }
+        }
+        JsonObject answer = LocalReplies.ok("processes", new JsonPrimitive(count));
+        answer.addProperty("job", job.id());
+        return answer;
+    }
+
+    /** Returns the number of processes that have got the signal. */
+    private int kill(String id) throws OperatorException {
         long deadline = System.nanoTime() + KILL_TIMEOUT_NANOS;
         while (true) {
             JobRow job = knownJob(id);
             boolean isLastTry = System.nanoTime() - deadline >= 0;
             try {
-                JsonObject answer = LocalReplies.ok(
-                        "processes",
-                        job.state().equals(JobRow.STORED)
+                return (job.state().equals(JobRow.STORED)
                                 ? ask(storingNode(), new JobRequest.KillStored(id, fields.numberOrZero("signal")))
                                 : ask(
                                         requireLiving(job).home(),
-                                        new JobRequest.Kill(id, job.pid(), fields.numberOrZero("signal"))));
-                answer.addProperty("job", id);
-                return answer;
+                                        new JobRequest.Kill(id, job.pid(), fields.numberOrZero("signal"))))
+                        .getAsInt();
             } catch (OperatorException refused) {
                 if (isLastTry || !Set.of(Jobs.BUSY_CODE, "not-stored").contains(refused.code())) {
                     throw refused;
@@ -340,9 +464,32 @@ record JobVerbs(
         return new JobRequest.Move(job.id(), job.pid(), to, fields.flag("nohup"), fields.flag("allowCpuMismatch"));
     }
 
-    /** Returns the id of the job that the request names by its id, by its id in Slurm, or by a process. */
+    /**
+     * Returns the id of the job that the request names by its id, by its id in Slurm, or by a process. The name of a
+     * part may follow an id.
+     */
     private String id() throws OperatorException {
-        String text = fields.text("job");
+        Matcher part = PART.matcher(fields.text("job"));
+        if (!part.matches()) {
+            return id(fields.text("job"));
+        }
+        JobRow job = knownJob(id(part.group(1)));
+        return job.parts().stream()
+                .filter(known -> known.name().equals(part.group(2)))
+                .map(JobRow.PartRow::id)
+                .findFirst()
+                .orElseThrow(() -> new OperatorException(
+                        "unknown-job",
+                        "job " + job.id() + " has no part " + part.group(2)
+                                + (job.parts().isEmpty()
+                                        ? ""
+                                        : "; its parts are "
+                                                + job.parts().stream()
+                                                        .map(JobRow.PartRow::name)
+                                                        .collect(Collectors.joining(", ")))));
+    }
+
+    private String id(String text) throws OperatorException {
         if (text.matches("j-[a-z0-9]+")) {
             return text;
         }
@@ -363,7 +510,9 @@ record JobVerbs(
      */
     private String idOfSlurmJob(String slurmId) throws OperatorException {
         List<JobRow> jobs = visibleJobs(new SiteJobs(member.membership()).survey("", view.reader())).stream()
-                .filter(job -> job.slurm() != null && job.slurm().id().equals(slurmId))
+                .filter(job -> job.slurm() != null
+                        && job.slurm().id().equals(slurmId)
+                        && job.id().equals(Job.wholeId(job.id())))
                 .toList();
         return jobs.stream()
                 .filter(job -> job.ended() == null)

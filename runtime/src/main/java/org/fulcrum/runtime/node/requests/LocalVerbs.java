@@ -144,6 +144,25 @@ public final class LocalVerbs implements VerbHandler {
                 Optional.empty(), optionalBoolean(fields, "auto"), optionalBoolean(fields, "others"));
         JsonObject answer = adopt(operator, pid, terms);
         JsonArray environment = new JsonArray();
+        if (here.isBest() && member.nodeParts().isPresent()) {
+            member.nodeParts()
+                    .get()
+                    .jobs()
+                    .starts()
+                    .launchedAsPart(
+                            pid,
+                            new ProcessTerms(
+                                    ProcessTerms.Kind.NORMAL,
+                                    terms.automatic().orElse(true),
+                                    terms.otherSites().orElse(false)))
+                    .ifPresent(first -> {
+                        answer.addProperty("firstPart", true);
+                        first.variables().forEach(environment::add);
+                        first.warnings().stream()
+                                .findFirst()
+                                .ifPresent(warning -> answer.addProperty("notice", warning));
+                    });
+        }
         ManagedMarker.variables(member.self(), terms).forEach(environment::add);
         cpuVariables(pid, fields).forEach(environment::add);
         if (member.nodeParts().isPresent()) {

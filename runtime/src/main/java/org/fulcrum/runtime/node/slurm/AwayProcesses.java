@@ -223,6 +223,11 @@ public final class AwayProcesses implements Peers {
     }
 
     @Override
+    public List<String> siteNodes() {
+        return requests.siteNodes();
+    }
+
+    @Override
     public boolean isInLocalSite(String node) {
         return requests.isInLocalSite(node);
     }

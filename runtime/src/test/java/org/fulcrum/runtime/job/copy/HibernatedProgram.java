@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -118,9 +119,10 @@ final class HibernatedProgram implements AutoCloseable {
                 .map(member -> (int) member.pid())
                 .collect(Collectors.toSet());
         List<FrozenMember> members = ProcFs.parentsFirst(pids).stream()
-                .map(pid -> new FrozenMember(pid, copy.recordOf(ProcessId.of(pid))))
+                .map(pid -> new FrozenMember(pid, copy.recordOf(ProcessId.of(pid)), () -> {}))
                 .toList();
-        JobExaminer.Node node = new JobExaminer.Node(programs, hashes, List.of(), List::of, () -> JobRelays.NONE);
+        JobExaminer.Node node = new JobExaminer.Node(
+                programs, hashes, List.of(), List::of, () -> JobRelays.NONE, Optional.empty(), Optional.empty());
         JobParticipant anyLimits = new JobParticipant() {
             @Override
             public boolean keepsLimits() {

@@ -31,7 +31,8 @@ class JobSurveyTest {
                 List.of(),
                 null,
                 report,
-                null);
+                null,
+                List.of());
     }
 
     private static JobRow merged(int status, String returnState) {

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.jobs;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,13 +15,17 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobStorage;
+import org.fulcrum.runtime.job.move.PartLauncher;
 import org.fulcrum.runtime.job.scratch.ReturnState;
+import org.fulcrum.runtime.remotestart.JobOwner;
+import org.fulcrum.runtime.remotestart.JobTicket;
 
 /** Moves no process, but reports departures to its home. */
 public final class ScriptedJobMoves implements JobMoves {
@@ -117,5 +122,25 @@ public final class ScriptedJobMoves implements JobMoves {
     @Override
     public boolean isOfShutdown(int signal, int senderPid, boolean isFromOwner) {
         return false;
+    }
+
+    @Override
+    public PartLauncher parts() {
+        return new PartLauncher() {
+            @Override
+            public JobTicket prepare(Job job, List<String> nodes, JobOwner owner) throws IOException {
+                throw new IOException("this node has no job networks");
+            }
+
+            @Override
+            public boolean isInNetwork(int pid) {
+                return false;
+            }
+
+            @Override
+            public Optional<FirstPart> launched(int pid, String command, ProcessTerms terms) {
+                return Optional.empty();
+            }
+        };
     }
 }

@@ -32,7 +32,7 @@ final class JobTables {
             Column.of("STATE", "state"),
             Column.of("STATUS", JobTables::status)
                     .sortedBy(job -> job.get("status").isJsonNull() ? -1 : Tables.doubleValue(job, "status")),
-            Column.of("HOME,node", job -> job.get("stored") instanceof JsonObject ? "-" : Tables.text(job, "home")),
+            Column.of("HOME,node", JobTables::homes),
             Column.ofCount("PID", "pid").optional(),
             Column.of("USER", "user"),
             Column.of("PROCESSES", job -> Integer.toString(processCount(job))).sortedBy(JobTables::processCount),
@@ -41,6 +41,21 @@ final class JobTables {
             Column.of("COMMAND,cmd", "command"));
 
     private JobTables() {}
+
+    /** Returns the parts of a job, or the job itself if it has none. */
+    private static List<JsonObject> parts(JsonObject job) {
+        return job.has("parts") && !job.getAsJsonArray("parts").isEmpty() ? Tables.objects(job, "parts") : List.of(job);
+    }
+
+    /** Lists the homes in the order of the parts. */
+    private static String homes(JsonObject job) {
+        return parts(job).stream()
+                .map(part -> part.get("stored") instanceof JsonObject
+                                || part.get("home").getAsString().isEmpty()
+                        ? "-"
+                        : Tables.text(part, "home"))
+                .collect(Collectors.joining(","));
+    }
 
     private static String status(JsonObject job) {
         if (!Tables.text(job, "state").equals(JobRow.ENDED)) {
@@ -101,17 +116,31 @@ final class JobTables {
                     Tables.text(job, "user"),
                     Tables.text(job, "state"),
                     title(job).isEmpty() ? Tables.text(job, "command") : title(job));
-            List<JsonObject> processes = Tables.objects(job, "processes");
-            Set<Long> pids = processes.stream()
-                    .map(process -> Tables.longValue(process, "pid"))
-                    .collect(Collectors.toSet());
-            Map<Long, List<JsonObject>> byParent = processes.stream()
-                    .collect(Collectors.groupingBy(process -> pids.contains(Tables.longValue(process, "parent"))
-                            ? Tables.longValue(process, "parent")
-                            : 0L));
-            addChildren(table, "  " + Tables.text(job, "home") + ":", byParent, 0);
+            for (JsonObject part : parts(job)) {
+                boolean isNamed = parts(job).size() > 1;
+                if (isNamed) {
+                    table.row(
+                            "  " + Tables.text(job, "id") + "/" + Tables.text(part, "name"),
+                            Tables.text(part, "home"),
+                            "",
+                            Tables.text(part, "state"),
+                            "");
+                }
+                addProcesses(table, isNamed ? "    " : "  ", part);
+            }
         }
         return table.lines();
+    }
+
+    private static void addProcesses(Table table, String indent, JsonObject job) {
+        List<JsonObject> processes = Tables.objects(job, "processes");
+        Set<Long> pids = processes.stream()
+                .map(process -> Tables.longValue(process, "pid"))
+                .collect(Collectors.toSet());
+        Map<Long, List<JsonObject>> byParent = processes.stream()
+                .collect(Collectors.groupingBy(process ->
+                        pids.contains(Tables.longValue(process, "parent")) ? Tables.longValue(process, "parent") : 0L));
+        addChildren(table, indent + Tables.text(job, "home") + ":", byParent, 0);
     }
 
     private static void addChildren(Table table, String prefix, Map<Long, List<JsonObject>> byParent, long parent) {

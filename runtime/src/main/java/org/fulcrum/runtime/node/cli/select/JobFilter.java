@@ -6,11 +6,13 @@ import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.input.NamePattern;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.cli.table.ProcessTable;
 import org.fulcrum.runtime.node.cli.text.CommandException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /** The options that select jobs. A program must fit all of them. */
 public class JobFilter {
-    private static final Pattern PROGRAM = Pattern.compile("(.+:)?[0-9]+|j-[a-z0-9]+|slurm/.+");
+    private static final Pattern PROGRAM = Pattern.compile("(.+:)?[0-9]+|j-[a-z0-9]+(/.+)?|slurm/.+");
 
     private static final List<String> JOB_STATES =
             List.of("running", "moving", "stored", "in-doubt", "unreachable", "ended", "lost", "merged");
@@ -149,7 +151,8 @@ public class JobFilter {
         warnOfSilentNodes(verb, answer);
         return jobs(verb, node, answer).stream()
                 .filter(orderTest(answer))
-                .filter(job -> !Tables.text(job, "id").equals(System.getenv("FULCRUM_JOB")))
+                .filter(job -> !Tables.text(job, "id")
+                        .equals(Job.wholeId(Objects.requireNonNullElse(System.getenv("FULCRUM_JOB"), ""))))
                 .toList();
     }
 

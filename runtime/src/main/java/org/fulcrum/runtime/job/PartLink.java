@@ -1,0 +1,29 @@
+package org.fulcrum.runtime.job;
+
+import java.net.InetAddress;
+import java.util.List;
+import org.fulcrum.runtime.linux.network.NetworkNamespace;
+import org.fulcrum.runtime.linux.network.TcpState;
+
+/** The job network, as the examination of one part sees it. */
+public interface PartLink {
+    /**
+     * Returns the namespace of the part. Its holder also has the part's host name, and the mounts of its first home.
+     */
+    NetworkNamespace namespace();
+
+    /** Returns whether an address is that of another part. */
+    boolean isPeer(InetAddress address);
+
+    /** Returns whether {@link #takeWaiting} works with this kernel. */
+    boolean canTakeWaiting();
+
+    /**
+     * Takes connections out of the queue of a listener of the frozen part. If the part stays, the listener gets them
+     * back.
+     */
+    List<TcpState> takeWaiting(int listener, int count);
+
+    /** Returns what the part knows about the other parts. */
+    List<PartRoute> routes();
+}

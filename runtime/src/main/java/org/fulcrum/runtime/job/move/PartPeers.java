@@ -1,0 +1,12 @@
+package org.fulcrum.runtime.job.move;
+
+import org.fulcrum.runtime.job.network.PartNetwork;
+
+/** Keeps the parts on this node in touch with the other parts of their jobs. Thread-safe. */
+public interface PartPeers {
+    /**
+     * Announces a running copy to its peers until all have answered. Waits at most 1 s for that. The call may be
+     * repeated.
+     */
+    void connect(PartNetwork network);
+}

@@ -1,0 +1,146 @@
+package org.fulcrum.runtime.job.network;
+
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNET;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUSER;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.network.Devices;
+import org.fulcrum.runtime.linux.network.NetworkNamespace;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.platform.JobUser;
+
+/**
+ * Lets a part open connections to other machines, through pasta(1). That program runs as the job's user, and forwards
+ * no port into the part.
+ *
+ * <p>The user must not own the part's namespace. So pasta creates its device in a namespace of the user, and the
+ * runtime then moves the device.
+ */
+public final class NetworkExit {
+    private static final List<String> PROGRAMS = List.of("/usr/bin/pasta", "/usr/local/bin/pasta");
+    private static final String DEVICE = "fulcrum-out";
+    private static final String GATEWAY = "169.254.1.1";
+    private static final String MAC = "02:00:00:00:00:01";
+    private static final int TUN_DEVICE = 10 << 8 | 200;
+    private static final int MAX_POLLS = 1_000;
+    private static final long POLL_NANOS = 5_000_000;
+
+    private NetworkExit() {}
+
+    /** Returns the path of pasta, if this node has the program. */
+    public static Optional<String> program() {
+        return PROGRAMS.stream()
+                .filter(path -> Files.isExecutable(Path.of(path)))
+                .findFirst();
+    }
+
+    /**
+     * Starts pasta, and gives a part its default route.
+     *
+     * @param root an agent of root in the node's namespaces, which becomes pasta
+     * @param nodeDevice the device through which this node reaches the cluster
+     */
+    static ProcessId start(
+            String program, Agent root, JobUser user, Part part, String nodeDevice, NetworkNamespace network)
+            throws IOException {
+        ProcessId process = ProcessId.of(root.localPid());
+        offerTunnelDevice(root);
+        root.become(user);
+        try (Agent anchor = root.fork(CLONE_NEWUSER | CLONE_NEWNET, 0, SIGCHLD)) {
+            anchor.call(Nr.PRCTL, PR_SET_DUMPABLE, 1);
+            anchor.write("/proc/self/setgroups", "deny");
+            anchor.write("/proc/self/uid_map", "0 " + Integer.toUnsignedString(user.uid()) + " 1");
+            anchor.write("/proc/self/gid_map", "0 " + Integer.toUnsignedString(user.gid()) + " 1");
+            root.execute(List.of(
+                    program,
+                    "--foreground",
+                    "--quiet",
+                    "-4",
+                    "--no-netns-quit",
+                    "--no-map-gw",
+                    "-t",
+                    "none",
+                    "-u",
+                    "none",
+                    "-T",
+                    "none",
+                    "-U",
+                    "none",
+                    "--runas",
+                    Integer.toUnsignedString(user.uid()) + ":" + Integer.toUnsignedString(user.gid()),
+                    "-i",
+                    nodeDevice,
+                    "-a",
+                    part.address(),
+                    "-n",
+                    Integer.toString(part.prefixBits()),
+                    "-g",
+                    GATEWAY,
+                    "-I",
+                    DEVICE,
+                    "-M",
+                    MAC,
+                    Integer.toString(anchor.localPid())));
+            takeDevice(process, new NetworkNamespace(ProcessId.of(anchor.localPid())), network);
+            try (Devices devices = new Devices(network)) {
+                devices.start(DEVICE);
+                devices.setDefaultRoute(
+                        DEVICE,
+                        part.host(),
+                        InetAddress.ofLiteral(GATEWAY),
+                        HexFormat.ofDelimiter(":").parseHex(MAC));
+            }
+            return process;
+        } catch (IOException | RuntimeException e) {
+            process.signal(SIGKILL);
+            throw e;
+        }
+    }
+
+    /** Without udev, only root may open /dev/net/tun. */
+    private static void offerTunnelDevice(Agent root) {
+        String action = "creating /dev/net/tun for pasta";
+        root.require(action, Nr.UNSHARE, CLONE_NEWNS);
+        root.require(action, Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
+        root.require(action, Nr.MOUNT, "tmpfs", "/dev/net", "tmpfs", MS_NOSUID, "mode=755,size=4k");
+        root.call(Nr.UMASK, 0);
+        root.require(action, Nr.MKNOD, "/dev/net/tun", S_IFCHR | 0666, TUN_DEVICE);
+    }
+
+    /** pasta is ready when it has restricted itself with a seccomp filter. */
+    private static void takeDevice(ProcessId process, NetworkNamespace from, NetworkNamespace to) throws IOException {
+        Optional<String> filters = ProcFs.status(JobUnits.parent(), "Seccomp_filters");
+        try (Devices devices = new Devices(from)) {
+            for (int polls = 0;
+                    devices.find(DEVICE).isEmpty()
+                            || ProcFs.status(process.pid(), "Seccomp_filters").equals(filters);
+                    polls++) {
+                if (polls == MAX_POLLS || !process.isAlive()) {
+                    throw new IOException("pasta has not started");
+                }
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            devices.moveTo(DEVICE, to);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package org.fulcrum.runtime.job.network;
+
+import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
+import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
+import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
+import static org.fulcrum.runtime.abi.ProcessFlags.MNT_DETACH;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
+
+/**
+ * The files that a part sees instead of those of its node. All are on a file system in memory that only the part has.
+ *
+ * @param directory where the part sees that file system; the same on all nodes
+ * @param shell the program {@code fulcrum-part}
+ */
+public record PartMounts(Path directory, Path shell) {
+    private static final List<String> SHELLS = List.of("ssh", "rsh");
+
+    /** An adapter with RDMA holds state that cannot move. Without these directories, MPI uses TCP. */
+    private static final List<String> HIDDEN =
+            List.of("/dev/infiniband", "/sys/class/infiniband", "/sys/class/infiniband_verbs", "/sys/class/cxi");
+
+    private static final int PART_BYTES = 32 << 10;
+
+    /** Returns the variables with which programs find the parts. They replace the user's own values. */
+    public List<String> variables(Job job) {
+        String ssh = directory + "/bin/ssh";
+        String hosts = directory + "/hostfile";
+        return List.of(
+                "FULCRUM_PART_TOOLS=" + directory,
+                "FULCRUM_NODES=" + job.parts().stream().map(Part::hostName).collect(Collectors.joining(",")),
+                "OMPI_MCA_plm_rsh_agent=" + ssh,
+                "OMPI_MCA_orte_default_hostfile=" + hosts,
+                "PRTE_MCA_plm_ssh_agent=" + ssh,
+                "PRTE_MCA_prte_default_hostfile=" + hosts,
+                "HYDRA_LAUNCHER=ssh",
+                "HYDRA_LAUNCHER_EXEC=" + ssh,
+                "HYDRA_HOST_FILE=" + directory + "/machinefile");
+    }
+
+    /** The holder must have its new namespaces already. */
+    void create(Agent holder, Job job) throws IOException {
+        Files.createDirectories(directory);
+        holder.require("separating the part's mounts", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
+        holder.call(Nr.UMASK, 0);
+        mount(holder, "tmpfs", directory.toString(), "mode=755,size=4m");
+        Stream.of("bin", "real", "sys")
+                .forEach(name -> holder.require("creating a directory of the part", Nr.MKDIR, pathOf(name), 0755));
+        write(holder, "fulcrum-part", 0755, Files.readString(shell, StandardCharsets.ISO_8859_1));
+        String names = lines(
+                job,
+                part -> part.address() + " "
+                        + Stream.of(part.hostName(), part.hostName().split("\\.", 2)[0], part.name())
+                                .distinct()
+                                .collect(Collectors.joining(" ")));
+        write(holder, "parts", 0644, names);
+        write(holder, "hostfile", 0644, lines(job, part -> part.hostName() + " slots=" + part.processors()));
+        write(holder, "machinefile", 0644, lines(job, part -> part.hostName() + ":" + part.processors()));
+        write(holder, "hosts", 0644, names + KernelFiles.read(Path.of("/etc/hosts")));
+        bind(holder, pathOf("hosts"), "/etc/hosts");
+        SHELLS.forEach(name -> replaceShell(holder, name));
+        showOwnDevices(holder);
+    }
+
+    private static String lines(Job job, Function<Part, String> line) {
+        return job.parts().stream().map(part -> line.apply(part) + "\n").collect(Collectors.joining());
+    }
+
+    /** Scripts and sites also name the real programs by their paths. On Debian, rsh may be a link to ssh. */
+    private void replaceShell(Agent holder, String name) {
+        String real = "/usr/bin/" + name;
+        write(holder, "bin/" + name, 0755, "#!/bin/sh\nexec '" + pathOf("fulcrum-part") + "' " + name + " \"$@\"\n");
+        if (Files.isRegularFile(Path.of(real), LinkOption.NOFOLLOW_LINKS)) {
+            write(holder, "real/" + name, 0755, "");
+            bind(holder, real, pathOf("real/" + name));
+            bind(holder, pathOf("bin/" + name), real);
+        }
+    }
+
+    /** A new /sys would hide the mounts below the old one. So only its network devices replace those of the node. */
+    private void showOwnDevices(Agent holder) {
+        mount(holder, "sysfs", pathOf("sys"), "");
+        Stream.of("/class/net", "/devices/virtual/net")
+                .forEach(path -> bind(holder, pathOf("sys") + path, "/sys" + path));
+        holder.call(Nr.UMOUNT2, pathOf("sys"), MNT_DETACH);
+        HIDDEN.stream()
+                .filter(path -> holder.call(Nr.ACCESS, path, 0) == 0)
+                .forEach(path -> mount(holder, "tmpfs", path, "mode=755,size=4k"));
+    }
+
+    private String pathOf(String name) {
+        return directory + "/" + name;
+    }
+
+    private static void mount(Agent holder, String type, String point, String options) {
+        holder.require("mounting " + point + " for a part", Nr.MOUNT, type, point, type, MS_NOSUID | MS_NODEV, options);
+    }
+
+    private static void bind(Agent holder, String source, String point) {
+        holder.require("mounting " + point + " for a part", Nr.MOUNT, source, point, 0, MS_BIND);
+    }
+
+    private void write(Agent holder, String name, int mode, String bytes) {
+        String action = "writing " + pathOf(name);
+        int fd = holder.require(action, Nr.OPEN, pathOf(name), O_WRONLY | O_CREAT | O_EXCL, mode);
+        for (int done = 0; done < bytes.length(); ) {
+            String part = bytes.substring(done, Math.min(bytes.length(), done + PART_BYTES));
+            done += holder.require(action, Nr.WRITE, fd, part, part.length());
+        }
+        holder.call(Nr.CLOSE, fd);
+    }
+}
