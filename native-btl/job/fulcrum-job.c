@@ -320,8 +320,11 @@ static void run_job(int launcher, const char *socket)
 	}
 }
 
+/* The server must be no child of the runtime, whose JDK would take the server's stops from the tracer. */
 static _Noreturn void start_part(struct texts order)
 {
+	if (fork() != 0)
+		_exit(EXIT_SUCCESS);
 	setsid();
 	part_enter(order.items[HOLDER]);
 	owner_become((int)order.count - PART_OWNER, order.items + PART_OWNER);

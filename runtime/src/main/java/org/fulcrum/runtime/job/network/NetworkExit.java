@@ -65,6 +65,7 @@ public final class NetworkExit {
             throws IOException {
         ProcessId process = ProcessId.of(root.localPid());
         offerTunnelDevice(root);
+        root.call(Nr.SETPRIORITY, 0, 0, 0); // the runtime has a higher priority
         root.become(user);
         try (Agent anchor = root.fork(CLONE_NEWUSER | CLONE_NEWNET, 0, SIGCHLD)) {
             anchor.call(Nr.PRCTL, PR_SET_DUMPABLE, 1);

@@ -127,6 +127,9 @@ public record ListenQueue(NetworkNamespace namespace) {
             int peer = repaired(pool, state.peerAddress(), state.address(), peerSequence, ownSequence);
             TcpRepair.end(own);
             TcpRepair.end(peer);
+            TcpRepair.wake(own);
+            TcpRepair.wake(peer); // each end learns the window of the other
+
             Kernel.call(Nr.SHUTDOWN, own, SHUT_WR);
             await(() -> TcpRepair.stateOf(peer) == TCP_CLOSE_WAIT);
             Kernel.call(Nr.SHUTDOWN, peer, SHUT_WR);
