@@ -9,9 +9,10 @@
  * the first frame only as the owner. Its child executes LAUNCHER, this node's fulcrum-run, which registers at SOCKET
  * and becomes the program.
  *
- * For the first part of a job with a job network, the words `first HOLDER` come first. The other parts have the order
+ * For the first part of a job with a job network, the words `first HOLDER` come first. The other parts, and the first part
+ * of a job of Slurm (../slurm/script.h), have the orders
  *
- *   part HOLDER TOOLS VARIABLE VARIABLE VARIABLE OWNER…
+ *   part|script HOLDER TOOLS JOB NAME=VALUE… OWNER…
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -30,6 +31,7 @@
 #include <unistd.h>
 
 #include "../self/conversation.h"
+#include "../slurm/script.h"
 #include "owner.h"
 #include "part.h"
 #include "relay.h"
@@ -39,7 +41,7 @@
 #define MAX_TEXT_BYTES (8 << 20)
 
 enum { KEY, RUNTIME, CONNECTION, LAUNCHER, SOCKET, OWNER };
-enum { HOLDER = 1, TOOLS, VARIABLES, PART_OWNER = VARIABLES + 3 };
+enum { HOLDER = 1, TOOLS, JOB, VARIABLES };
 
 /* A growing list of texts that ends with NULL. */
 struct texts {
@@ -320,17 +322,36 @@ static void run_job(int launcher, const char *socket)
 	}
 }
 
-/* The server must be no child of the runtime, whose JDK would take the server's stops from the tracer. */
-static _Noreturn void start_part(struct texts order)
+static char **part_order;
+
+static void prepare_script(void)
 {
+	for (char **variable = part_order + VARIABLES; *variable != NULL; variable++)
+		putenv(*variable);
+	owner_apply_limits();
+	part_begin_first(part_order[TOOLS]);
+}
+
+/* A part must be no child of the runtime, whose JDK would take the part's stops from the tracer. */
+static _Noreturn void start_part(struct texts order, bool is_script)
+{
+	size_t owner = VARIABLES;
+
 	if (fork() != 0)
 		_exit(EXIT_SUCCESS);
 	setsid();
+	if (is_script)
+		script_connect(order.items[JOB]);
 	part_enter(order.items[HOLDER]);
-	owner_become((int)order.count - PART_OWNER, order.items + PART_OWNER);
+	while (owner < order.count && strchr(order.items[owner], '=') != NULL)
+		owner++;
+	owner_become((int)(order.count - owner), order.items + owner);
+	order.items[owner] = NULL;
+	part_order = order.items;
+	if (is_script)
+		script_await(prepare_script);
 	owner_apply_limits();
 	dprintf(STDOUT_FILENO, "%d\n", (int)getpid());
-	order.items[PART_OWNER] = NULL;
 	part_become_server(order.items[TOOLS], order.items + VARIABLES);
 }
 
@@ -348,8 +369,8 @@ static struct texts read_order(void)
 		execle(order.items[0], "fulcrum-keeper", "agent", order.items[2], order.items[3], NULL, (char *[]){NULL});
 		err(EX_OSERR, "cannot start %s", order.items[0]);
 	}
-	if (length >= 0 && order.count > PART_OWNER && strcmp(order.items[0], "part") == 0)
-		start_part(order);
+	if (length >= 0 && order.count > VARIABLES && (strcmp(order.items[0], "part") == 0 || strcmp(order.items[0], "script") == 0))
+		start_part(order, strcmp(order.items[0], "script") == 0);
 	if (length >= 0 && order.count > HOLDER && strcmp(order.items[0], "first") == 0) {
 		part_enter(order.items[HOLDER]);
 		order = (struct texts){order.items + HOLDER + 1, order.count - HOLDER - 1};

@@ -19,7 +19,8 @@ $(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h ../self/output
 JOB := $(addprefix ../job/,channel.c part.c reader.c relay.c shared_files.c tls.c) $(wildcard ../job/*.h)
 $(OUT)/fulcrum-run $(OUT)/fulcrum-job: LDLIBS += -lssl -lcrypto
 $(OUT)/fulcrum-run: $(addprefix ../job/,caller_node.c relay_process.c remote_start.c stand_in.c streams.c) $(JOB)
-$(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) Makefile | $(OUT)
+$(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) \
+		$(wildcard ../slurm/script.[ch] ../slurm/witness.[ch] ../keeper/signals.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
 $(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch]) Makefile | $(OUT)

@@ -3,6 +3,7 @@
  *
  *   fulcrum-slurm                               as Prolog: waits until guests have made room for the job
  *   fulcrum-slurm leaving                       in an Epilog: succeeds while a job of the user is leaving this node
+ *   fulcrum-slurm hold JOB                      as a task of the proxy's step: the holder of a part (holder.h)
  *   fulcrum-slurm INTERPRETER SCRIPT [ARGS...]  in the first line of a batch script: the proxy (proxy.h)
  */
 #define _GNU_SOURCE
@@ -13,6 +14,7 @@
 #include <unistd.h>
 
 #include "../self/conversation.h"
+#include "holder.h"
 #include "leaving.h"
 #include "proxy.h"
 
@@ -59,6 +61,8 @@ int main(int argc, char **argv)
 		return make_room();
 	if (argc == 2 && strcmp(argv[1], "leaving") == 0)
 		return leaving_guards_epilog() ? EXIT_SUCCESS : EXIT_FAILURE;
+	if (argc == 3 && strcmp(argv[1], "hold") == 0)
+		holder_run(argv);
 	if (argc >= 3 && argv[1][0] == '/') {
 		drop_marks_of_submitter(argv);
 		proxy_run(argv);

@@ -17,23 +17,15 @@
 #include <unistd.h>
 
 #include "../keeper/signals.h"
-#include "../self/conversation.h"
+#include "holder.h"
+#include "job_state.h"
 #include "leaving.h"
+#include "script.h"
 #include "ticket.h"
 #include "witness.h"
 
-/* BatchProxy.java finds the proxy of a job by this variable. */
-#define AWAITED_JOB "FULCRUM_AWAITED_JOB"
-
-enum { LAUNCHER_WORDS = 5, POLL_MILLIS = 250, ANSWER_TIMEOUT_MILLIS = 20000, ARRIVAL_TIMEOUT_SECONDS = 1800 };
+enum { LAUNCHER_WORDS = 5, POLL_MILLIS = 250, ARRIVAL_TIMEOUT_SECONDS = 1800 };
 enum { EXIT_CANNOT_EXECUTE = 126 };
-
-/* The report of the node about a job. */
-struct job_state {
-	pid_t pid; /* the script, if it runs on this node */
-	bool is_moving, has_ended;
-	int exit_status;
-};
 
 /* The words of fulcrum-run, followed by those of the interpreter. */
 static char **command;
@@ -68,15 +60,30 @@ static __attribute__((noreturn)) void start_unmanaged(void)
 	err(EXIT_CANNOT_EXECUTE, "cannot start %s", command[LAUNCHER_WORDS]);
 }
 
+/* Returns the fulcrum-run beside this program. */
+static const char *launcher(void)
+{
+	char own[PATH_MAX], *path;
+
+	return realpath("/proc/self/exe", own) != NULL && asprintf(&path, "%.*s/fulcrum-run", (int)(strrchr(own, '/') - own), own) > 0
+		? path : "/usr/bin/fulcrum-run";
+}
+
 static void start_script(void)
 {
-	char own[PATH_MAX], *launcher;
-
 	sigprocmask(SIG_SETMASK, &original_mask, NULL);
-	if (realpath("/proc/self/exe", own) != NULL &&
-	    asprintf(&launcher, "%.*s/fulcrum-run", (int)(strrchr(own, '/') - own), own) > 0)
-		execv(launcher, command);
+	execv(launcher(), command);
 	start_unmanaged();
+}
+
+/* Returns the pid of the script, or -1 if the job must run without its network. */
+static pid_t start_in_network(const char *id)
+{
+	pid_t srun = holder_start_all(id), script = script_start(id, launcher(), command);
+
+	if (script < 0 && srun > 0 && kill(srun, SIGTERM) == 0)
+		waitpid(srun, NULL, 0);
+	return script;
 }
 
 static void read_groups(pid_t pid, char *text, size_t size_bytes)
@@ -142,30 +149,6 @@ static void follow(int signals, pid_t script)
 	close(sources[1].fd);
 }
 
-static struct job_state ask_node(const char *id)
-{
-	struct job_state state = {0};
-	struct conversation node;
-	char text[1024], buffer[1024];
-	const char *answer = NULL, *field;
-	int length = snprintf(text, sizeof(text), "{\"verb\":\"job-state\",\"job\":\"%.64s\"}\n", id);
-
-	if (!conversation_open(&node, buffer, sizeof(buffer), ANSWER_TIMEOUT_MILLIS))
-		return state;
-	if (conversation_send(&node, text, (size_t)length))
-		answer = conversation_receive(&node);
-	if (answer != NULL) {
-		state.is_moving = json_true(answer, "\"moving\"");
-		field = json_field(answer, "\"pid\"");
-		state.pid = field == NULL ? 0 : atoi(field);
-		field = json_field(answer, "\"status\"");
-		state.has_ended = field != NULL;
-		state.exit_status = field == NULL ? 0 : atoi(field);
-	}
-	conversation_close(&node);
-	return state;
-}
-
 static time_t now_seconds(void)
 {
 	struct timespec now;
@@ -178,11 +161,13 @@ static time_t now_seconds(void)
 static __attribute__((noreturn)) void follow_moved_job(int signals, const char *id)
 {
 	time_t last_news = now_seconds();
-	bool has_arrived = false;
+	bool has_arrived = false, has_holders = false;
 
 	for (;;) {
-		struct job_state state = ask_node(id);
+		struct job_state state = job_state_ask(id);
 
+		if (state.has_network && !has_holders)
+			has_holders = holder_start_all(id) > 0;
 		/* Not before the arrival, because a stored job resumes only if its output is unchanged. */
 		if (!has_arrived && (state.pid > 0 || state.has_ended)) {
 			has_arrived = true;
@@ -212,7 +197,7 @@ static void await_requeue(int signals)
 			pass_on_signal(signals, 0);
 }
 
-/* Returns the job to wait for, or NULL. The node reads the variables of the last execve(2). */
+/* Returns the job to wait for, or NULL. */
 static const char *awaited_job(char **argv)
 {
 	const char *id = getenv(AWAITED_JOB);
@@ -229,7 +214,7 @@ void proxy_run(char **argv)
 	bool is_batch_task = atoi(getenv("SLURM_TASK_PID") ?: "0") == getpid();
 	const char *id = is_batch_task ? awaited_job(argv) : NULL;
 	sigset_t all;
-	pid_t script;
+	pid_t script = -1;
 	int signals, status;
 
 	prepare_command(argv[1], argv + 2);
@@ -237,9 +222,14 @@ void proxy_run(char **argv)
 		start_unmanaged(); /* the script has started itself again */
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, &original_mask);
-	script = witness_start(id != NULL ? NULL : start_script);
-	signals = signalfd(-1, &all, SFD_CLOEXEC);
 	prctl(PR_SET_NAME, "fulcrum-slurm"); /* BatchProxy.java searches this name */
+	if (id == NULL && ticket_network_job() != NULL)
+		script = start_in_network(ticket_network_job());
+	if (id == NULL && script < 0)
+		script = witness_start(start_script);
+	else
+		witness_start(NULL);
+	signals = signalfd(-1, &all, SFD_CLOEXEC);
 	if (id != NULL)
 		follow_moved_job(signals, id);
 	if (script < 0) {

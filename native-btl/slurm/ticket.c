@@ -18,13 +18,15 @@
 #define TICKET_PREFIX "fulcrum:job="
 #define CLOSED_TICKET ",state=running"
 
-enum { ANSWER_TIMEOUT_MILLIS = 45000, WARNING_TIMEOUT_MILLIS = 3000, TIMEOUT_SECONDS = 1800 };
+enum { ANSWER_TIMEOUT_MILLIS = 45000, FIRST_START_TIMEOUT_MILLIS = 3000, TIMEOUT_SECONDS = 1800 };
 
-static char job[64];
+enum { ID_BYTES = 64 };
 
-static void take_id(const char *text)
+static char job[ID_BYTES], network_job[ID_BYTES];
+
+static void take_id(char id[ID_BYTES], const char *text)
 {
-	snprintf(job, sizeof(job), "%.*s", (int)strspn(text, "-abcdefghijklmnopqrstuvwxyz0123456789"), text);
+	snprintf(id, ID_BYTES, "%.*s", (int)strspn(text, "-abcdefghijklmnopqrstuvwxyz0123456789"), text);
 }
 
 /* Returns whether the node has answered. Prints its warning. */
@@ -33,14 +35,16 @@ static bool ask_node(long timeout_millis)
 	static const char request[] = "{\"verb\":\"slurm-start\"}\n";
 	struct conversation node;
 	char buffer[1024];
-	const char *answer = NULL, *id = NULL, *warning;
+	const char *answer = NULL, *id = NULL, *network, *warning;
 
 	if (!conversation_open(&node, buffer, sizeof(buffer), timeout_millis))
 		return false;
 	if (conversation_send(&node, request, strlen(request)))
 		answer = conversation_receive(&node);
 	if (answer != NULL && json_true(answer, "\"ok\"") && (id = json_field(answer, "\"job\"")) != NULL) {
-		take_id(id + 1);
+		take_id(job, id + 1);
+		if ((network = json_field(answer, "\"network\"")) != NULL)
+			take_id(network_job, network + 1);
 		warning = json_field(answer, "\"warning\"");
 		if (warning != NULL)
 			fprintf(stderr, "fulcrum: %.*s\n", json_quoted_length(warning + 1), warning + 1);
@@ -67,7 +71,7 @@ static bool ask_slurm(void)
 			continue;
 		has_answered = true;
 		if (ticket != NULL && strstr(ticket, CLOSED_TICKET) == NULL)
-			take_id(ticket + strlen(TICKET_PREFIX));
+			take_id(job, ticket + strlen(TICKET_PREFIX));
 	}
 	free(line);
 	if (output != NULL)
@@ -83,8 +87,8 @@ const char *ticket_awaited_job(void)
 	if (strncmp(reservation, RESERVATION_PREFIX "j-", strlen(RESERVATION_PREFIX "j-")) == 0)
 		return reservation + strlen(RESERVATION_PREFIX);
 	if (getenv("SLURM_RESTART_COUNT") == NULL) {
-		if (getenv("FULCRUM_TOTAL_TIME") != NULL)
-			ask_node(WARNING_TIMEOUT_MILLIS);
+		if (!ask_node(FIRST_START_TIMEOUT_MILLIS) && strcmp(getenv("FULCRUM_NETWORK") ?: "", "on") == 0)
+			fputs("fulcrum: the job runs without a job network, because the node has not answered\n", stderr);
 		return NULL;
 	}
 	while (!ask_node(ANSWER_TIMEOUT_MILLIS) && !ask_slurm()) {
@@ -93,4 +97,9 @@ const char *ticket_awaited_job(void)
 		sleep(1);
 	}
 	return job[0] == '\0' ? NULL : job;
+}
+
+const char *ticket_network_job(void)
+{
+	return network_job[0] == '\0' ? NULL : network_job;
 }

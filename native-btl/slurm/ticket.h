@@ -8,4 +8,7 @@
  */
 const char *ticket_awaited_job(void);
 
+/* After ticket_awaited_job: returns the id that a new job gets if it must start in a job network, or NULL. */
+const char *ticket_network_job(void);
+
 #endif

@@ -13,7 +13,7 @@
 /* A question is one of these, or the number of a signal. */
 enum { READ_STATUS = -1, REAP = -2 };
 
-static int channel = -1;
+static int channel = -1, status_channel = -1;
 static pid_t witness;
 
 static int answer(int question, pid_t script)
@@ -27,7 +27,7 @@ static int answer(int question, pid_t script)
 	return wait_status(&end);
 }
 
-static __attribute__((noreturn)) void serve(int proxy, void (*start_script)(void))
+void witness_serve(int proxy, void (*start_script)(void))
 {
 	pid_t script = start_script == NULL ? 0 : fork();
 	int question = 0, result;
@@ -60,32 +60,38 @@ pid_t witness_start(void (*start_script)(void))
 		return -1;
 	witness = fork();
 	if (witness == 0)
-		serve(ends[1], start_script);
+		witness_serve(ends[1], start_script);
 	close(ends[1]);
 	channel = ends[0];
+	status_channel = status_channel < 0 ? channel : status_channel;
 	recv(channel, &script, sizeof(script), 0);
 	return script;
 }
 
-static int ask(int question, int otherwise)
+void witness_ask_status_at(int connection)
+{
+	status_channel = connection;
+}
+
+static int ask(int connection, int question, int otherwise)
 {
 	int result = otherwise;
 
-	if (send(channel, &question, sizeof(question), MSG_NOSIGNAL) > 0)
-		recv(channel, &result, sizeof(result), 0);
+	if (send(connection, &question, sizeof(question), MSG_NOSIGNAL) > 0)
+		recv(connection, &result, sizeof(result), 0);
 	return result;
 }
 
 bool witness_has_signal(int number)
 {
-	return ask(number, false);
+	return ask(channel, number, false);
 }
 
 int witness_status(bool reaps)
 {
-	int status = ask(reaps ? REAP : READ_STATUS, W_EXITCODE(0, SIGKILL));
+	int status = ask(status_channel, reaps ? REAP : READ_STATUS, W_EXITCODE(0, SIGKILL));
 
-	if (reaps)
+	if (reaps && status_channel == channel)
 		waitpid(witness, NULL, 0); /* Slurm accounts the processor time of reaped children */
 	return status;
 }

@@ -16,6 +16,12 @@
  */
 pid_t witness_start(void (*start_script)(void));
 
+/* Lets the calling process be a witness that answers on a connection. It first sends the pid of the script. */
+__attribute__((noreturn)) void witness_serve(int proxy, void (*start_script)(void));
+
+/* Notes that the parent of the script is a second witness (script.h). */
+void witness_ask_status_at(int connection);
+
 /* Returns whether the witness has got this signal too. */
 bool witness_has_signal(int number);
 

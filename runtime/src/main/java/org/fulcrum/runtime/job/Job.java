@@ -133,4 +133,14 @@ public record Job(
     public String outputName() {
         return "fulcrum-" + id + ".out";
     }
+
+    /** Returns this job, which has no processes yet, as the first of some parts. */
+    public Job asFirstPart(String program, List<Part> all) {
+        return new Job(id, name, program, uid, user, startedMillis, 1, 0, 0, 0, slurmId, all);
+    }
+
+    /** Returns whether this job is one part of a job that has further parts. */
+    public boolean hasPeers() {
+        return parts.size() > 1;
+    }
 }

@@ -63,4 +63,7 @@ public interface JobParticipant {
 
     /** Follows the last process of the new copy, which is still frozen. */
     default void afterBuild(int keeperPid) throws IOException {}
+
+    /** Follows the start of a part, whose first process has not run anything of the job yet. */
+    default void afterStart(int firstPid) throws IOException {}
 }

@@ -10,25 +10,55 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Scheduling;
 
-/** The batch task of a job that can change its node (native-btl/slurm/proxy.h). */
-public record BatchProxy(int pid, JobGroups job) {
+/**
+ * The task of Slurm in whose control groups a job lives: the batch task of a job that can change its node
+ * (native-btl/slurm/proxy.h), or the holder of a further part (holder.h).
+ *
+ * @param step a pattern for the name of the task's step
+ */
+public record BatchProxy(int pid, JobGroups job, String step) {
+    private static final String OTHER_STEPS = "step_[0-9]*";
+    private static final String NAME = "fulcrum-slurm";
     private static final String BATCH_STEP = "step_batch";
     private static final String AWAITED_JOB = "FULCRUM_AWAITED_JOB";
     private static final int MAX_PROGRAM_BYTES = 4 << 20;
 
-    /** Returns the proxy of a Slurm job on a node, if it belongs to the given user. */
-    public static Optional<BatchProxy> find(String node, String slurmId, int uid) {
+    /** Returns the batch task with this pid. */
+    public static Optional<BatchProxy> of(int pid) {
+        return JobGroups.of(pid).map(groups -> new BatchProxy(pid, groups, BATCH_STEP));
+    }
+
+    /** Returns the proxy or the holder of a job on a node, if it belongs to the job's user. */
+    public static Optional<BatchProxy> find(String node, Job wanted) {
+        String step = wanted.position() == 0 ? BATCH_STEP : OTHER_STEPS;
         return JobGroups.onNode(node).stream()
-                .filter(job -> job.id().equals(slurmId))
-                .flatMap(job -> job.processes(BATCH_STEP).stream()
-                        .filter(pid -> ProcFs.status(pid, "Name").equals(Optional.of("fulcrum-slurm"))
-                                && ProcFs.realId(pid, "Uid").equals(Optional.of(uid)))
-                        .map(pid -> new BatchProxy(pid, job)))
+                .filter(job -> job.id().equals(wanted.slurmId()))
+                .flatMap(job -> job.processes(step).stream()
+                        .sorted()
+                        .filter(pid -> isTask(pid, wanted.uid()))
+                        .map(pid -> new BatchProxy(pid, job, step)))
                 .findFirst();
+    }
+
+    /** A new child of the proxy still has the proxy's name. */
+    private static boolean isTask(int pid, int uid) {
+        return hasName(pid, NAME)
+                && ProcFs.realId(pid, "Uid").equals(Optional.of(uid))
+                && ProcFs.parent(pid).filter(parent -> hasName(parent, NAME)).isEmpty();
+    }
+
+    private static boolean hasName(int pid, String name) {
+        return ProcFs.status(pid, "Name").equals(Optional.of(name));
+    }
+
+    /** Returns whether a step of the site's Slurm runs on this node, besides the holders. */
+    public boolean hasRunningStep(Job running) {
+        return job.runningSteps() > (running.isPart() ? 1 : 0);
     }
 
     /**
@@ -76,11 +106,17 @@ public record BatchProxy(int pid, JobGroups job) {
         return ProcFs.environment(pid).getOrDefault(name, "");
     }
 
-    /** Returns the other processes of the batch step, without slurmstepd. */
+    /** Returns the other processes of the step, without slurmstepd and the srun of the holders. */
     public Set<Integer> followers() {
-        Set<Integer> processes = new HashSet<>(job.processes(BATCH_STEP));
+        Set<Integer> processes = new HashSet<>(job.processes(step));
         processes.removeAll(ProcFs.withAncestors(pid));
         processes.remove(pid);
+        for (int child : ProcFs.children(pid)) {
+            if (hasName(child, "srun")) {
+                processes.remove(child);
+                processes.removeAll(ProcFs.children(child));
+            }
+        }
         return processes;
     }
 

@@ -223,8 +223,13 @@ public record JobGroups(String id, List<Path> directories) {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether a step of {@code srun} runs on this node. */
-    public boolean hasRunningStep() {
-        return !processes("step_[0-9]*").isEmpty();
+    /** Returns the number of steps of {@code srun} that run on this node. */
+    public long runningSteps() {
+        return directories.stream()
+                .flatMap(directory -> children(directory, "step_[0-9]*"))
+                .filter(step -> processesIn(step).findAny().isPresent())
+                .map(Path::getFileName)
+                .distinct()
+                .count();
     }
 }

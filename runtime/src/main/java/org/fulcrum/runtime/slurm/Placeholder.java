@@ -39,7 +39,7 @@ public record Placeholder(String name, SlurmJob model, long minutes, Set<String>
     }
 
     private String submit(List<String> options) throws IOException {
-        SlurmJob.Demands demands = model.demands();
+        SlurmJob.Demands demands = model.demands().perNode();
         List<String> words = new ArrayList<>(List.of(
                 "sbatch",
                 "--parsable",

@@ -4,11 +4,8 @@ import static org.fulcrum.runtime.slurm.SlurmCommands.run;
 import static org.fulcrum.runtime.slurm.SlurmCommands.unless;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -17,6 +14,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
 
 /** Asks and orders Slurm's controller. Each call may wait 20 s. Thread-safe. */
 public final class SlurmController {
@@ -31,8 +29,7 @@ public final class SlurmController {
 
     /** Returns whether Slurm's commands are installed. */
     public static boolean isInstalled() {
-        return Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(":"))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "scontrol")));
+        return ChildProcesses.find("scontrol").isPresent();
     }
 
     /** Returns whether a slurmd runs on this machine. */

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.fulcrum.runtime.input.NodeList;
 
 /**
  * A job, as Slurm's controller reports it.
@@ -60,7 +61,23 @@ public record SlurmJob(
             boolean hasDevices,
             String constraint,
             String licences,
-            String excludedNodes) {}
+            String excludedNodes) {
+        /** Returns the demands on each node of a job with equal shares. */
+        public Demands perNode() {
+            int count = Math.max(1, nodeCount);
+            return new Demands(
+                    partition,
+                    1,
+                    Math.ceilDiv(processors, count),
+                    Math.ceilDiv(memoryBytes, count),
+                    isExclusive,
+                    isHeterogeneous,
+                    hasDevices,
+                    constraint,
+                    licences,
+                    excludedNodes);
+        }
+    }
 
     /**
      * The times of the job. Each is 0 if the job has none.
@@ -221,9 +238,17 @@ public record SlurmJob(
         return isRunning() || state.equals("SUSPENDED");
     }
 
-    /** Returns whether the job has an allocation on exactly one node, which is given by its name in Fulcrum. */
+    /** Returns the names that Slurm has for the nodes of the allocation, in their order. */
+    public List<String> nodes() {
+        return isAllocated() && !nodeList.isEmpty() ? NodeList.expand(nodeList) : List.of();
+    }
+
+    /**
+     * Returns whether the job's allocation has a node, which is given by its name in Fulcrum, or each of a list such as
+     * {@code n1,n2}.
+     */
     public boolean isOn(String node) {
-        return isAllocated() && nodeList.equals(SlurmController.slurmName(node));
+        return nodes().containsAll(List.of(SlurmController.slurmName(node).split(",")));
     }
 
     /** Returns what the job waits for, in Slurm's words. */

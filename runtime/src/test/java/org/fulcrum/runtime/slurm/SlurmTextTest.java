@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -128,8 +129,8 @@ class SlurmTextTest {
         assertEquals(
                 List.of(withReboots, withDrains, false),
                 Stream.of(
-                                new SlurmRules(true, false, Duration.ZERO),
-                                new SlurmRules(false, true, Duration.ZERO),
+                                new SlurmRules(true, false, Duration.ZERO, Set.of()),
+                                new SlurmRules(false, true, Duration.ZERO, Set.of()),
                                 SlurmRules.DEFAULT)
                         .map(rules -> rules.causeToEmpty(node).isPresent())
                         .toList());

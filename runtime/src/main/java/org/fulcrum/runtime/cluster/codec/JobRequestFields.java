@@ -4,11 +4,13 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 
 /** A {@link JobRequest} on the wire. All kinds have the same fields there, because release 0.2 reads them so. */
 record JobRequestFields(Kind kind, String job, int pid, String text, int number, boolean first, boolean second) {
     private static final List<Kind> KINDS = List.of(Kind.values());
+    private static final List<MoveCause> CAUSES = List.of(MoveCause.values());
     private static final List<JobRequest.Reboot.Step> STEPS = List.of(JobRequest.Reboot.Step.values());
 
     /** The order is part of the wire format. */
@@ -36,7 +38,9 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
         CANCEL_HANDOVER,
         PREEMPT,
         REBOOT,
-        SURVEY_SLURM
+        SURVEY_SLURM,
+        HAND_OVER,
+        STORE_PARTS
     }
 
     private JobRequestFields(Kind kind, String job, String text) {
@@ -80,6 +84,17 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case JobRequest.CancelHandover r ->
                 new JobRequestFields(Kind.CANCEL_HANDOVER, r.job(), r.pid(), "", 0, false, false);
             case JobRequest.SurveySlurm r -> new JobRequestFields(Kind.SURVEY_SLURM, "", r.node());
+            case JobRequest.HandOver r ->
+                new JobRequestFields(
+                        Kind.HAND_OVER,
+                        r.job(),
+                        0,
+                        r.placeholder() + " " + r.to(),
+                        CAUSES.indexOf(r.cause()),
+                        false,
+                        false);
+            case JobRequest.StoreParts r ->
+                new JobRequestFields(Kind.STORE_PARTS, r.slurmId(), 0, "", CAUSES.indexOf(r.cause()), false, false);
             case JobRequest.Preempt r -> new JobRequestFields(Kind.PREEMPT, r.slurmId(), "");
             case JobRequest.Reboot r ->
                 new JobRequestFields(Kind.REBOOT, "", 0, r.json(), STEPS.indexOf(r.step()), false, false);
@@ -111,14 +126,20 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case CHECK_STORE -> new JobRequest.CheckStore(first);
             case CANCEL_HANDOVER -> new JobRequest.CancelHandover(job, pid);
             case SURVEY_SLURM -> new JobRequest.SurveySlurm(text);
+            case HAND_OVER ->
+                new JobRequest.HandOver(
+                        job, text.substring(text.indexOf(' ') + 1), text.split(" ", 2)[0], numbered(CAUSES));
+            case STORE_PARTS -> new JobRequest.StoreParts(job, numbered(CAUSES));
             case PREEMPT -> new JobRequest.Preempt(job);
-            case REBOOT -> {
-                if (number < 0 || number >= STEPS.size()) {
-                    throw new KryoException("a reboot has no step " + number);
-                }
-                yield new JobRequest.Reboot(STEPS.get(number), text);
-            }
+            case REBOOT -> new JobRequest.Reboot(numbered(STEPS), text);
         };
+    }
+
+    private <T> T numbered(List<T> constants) {
+        if (number < 0 || number >= constants.size()) {
+            throw new KryoException("the request " + kind + " has no variant " + number);
+        }
+        return constants.get(number);
     }
 
     void write(Output out) {

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.cluster.message;
 
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.security.Caller;
 
@@ -115,11 +116,22 @@ public sealed interface JobRequest {
         }
     }
 
-    /** A request that needs the checkpoint directory. Except for {@link Hibernate}, any node can answer it. */
+    /** A request that needs the checkpoint directory. Any node can answer those that are about a stored job. */
     sealed interface OfStorage extends JobRequest {}
 
     /** Stores a job. {@code pid} is its first process. */
     record Hibernate(String job, int pid, boolean nohup) implements OfStorage {}
+
+    /**
+     * Asks the home of the first part of a Slurm job for an allocation without the caller's node.
+     *
+     * @param to the node that replaces the caller's, or the name of the storage
+     * @param placeholder the id of the job in Slurm that holds the room there; empty without one
+     */
+    record HandOver(String job, String to, String placeholder, MoveCause cause) implements OfStorage {}
+
+    /** Stores the further parts of a Slurm job that run on the asked node. */
+    record StoreParts(String slurmId, MoveCause cause) implements OfStorage {}
 
     /** Lists the stored job with an id, or all stored jobs if the id is empty. */
     record ListStored(String job) implements OfStorage {}

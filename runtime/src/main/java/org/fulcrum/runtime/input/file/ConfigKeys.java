@@ -41,6 +41,7 @@ public final class ConfigKeys {
             "slurm.follow",
             "slurm.moves",
             "slurm.total.time",
+            "slurm.movable",
             "speed",
             "state.directory",
             "stop.guests",

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.move;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.remotestart.JobOwner;
@@ -15,6 +16,15 @@ public interface PartLauncher {
 
     /** Returns the ticket for the first of some nodes. {@code job} has the id, the name and the user. */
     JobTicket prepare(Job job, List<String> nodes, JobOwner owner) throws IOException;
+
+    /**
+     * Starts the parts of a job of Slurm. The first one waits for the command of its proxy (native-btl/slurm/script.h),
+     * and ends if none comes. Returns the warnings.
+     *
+     * @param variables returns further variables for the script of the job with its parts
+     */
+    List<String> startScript(Job job, List<String> nodes, JobOwner owner, Function<Job, List<String>> variables)
+            throws IOException;
 
     /** Returns whether a process is in a job network. */
     boolean isInNetwork(int pid);

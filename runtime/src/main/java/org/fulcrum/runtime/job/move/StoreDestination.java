@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -183,9 +184,14 @@ public final class StoreDestination implements JobDestination {
                 .filter(file -> !file.has(UsedFile.Use.OUTSIDER))
                 .map(UsedFile::path)
                 .toList();
+        Set<String> written = job.sharedFiles().stream()
+                .filter(file -> begun.record.job().hasPeers() && file.has(UsedFile.Use.WRITTEN))
+                .map(UsedFile::path)
+                .collect(Collectors.toSet());
         StoredJob.Seal seal;
         try (SealedWriter writer = begun.directory.write(_ -> begun.progress.requireWanted())) {
-            writer.writeRecord(FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(begun.ofJob, watched)));
+            writer.writeRecord(
+                    FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(begun.ofJob, watched, written)));
             job.writeTo(writer, relays, progress);
             seal = writer.finish();
         }

@@ -11,18 +11,23 @@ import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
@@ -40,13 +45,14 @@ public record PartMounts(Path directory, Path shell) {
 
     private static final int PART_BYTES = 32 << 10;
 
-    /** Returns the variables with which programs find the parts. They replace the user's own values. */
+    /**
+     * Returns the variables with which programs find the parts. They replace the user's own values. Under Slurm, MPI
+     * uses srun.
+     */
     public List<String> variables(Job job) {
         String ssh = directory + "/bin/ssh";
         String hosts = directory + "/hostfile";
-        return List.of(
-                "FULCRUM_PART_TOOLS=" + directory,
-                "FULCRUM_NODES=" + job.parts().stream().map(Part::hostName).collect(Collectors.joining(",")),
+        Stream<String> ofMpi = Stream.of(
                 "OMPI_MCA_plm_rsh_agent=" + ssh,
                 "OMPI_MCA_orte_default_hostfile=" + hosts,
                 "PRTE_MCA_plm_ssh_agent=" + ssh,
@@ -54,6 +60,15 @@ public record PartMounts(Path directory, Path shell) {
                 "HYDRA_LAUNCHER=ssh",
                 "HYDRA_LAUNCHER_EXEC=" + ssh,
                 "HYDRA_HOST_FILE=" + directory + "/machinefile");
+        return Stream.concat(
+                        Stream.of(
+                                "FULCRUM_PART_TOOLS=" + directory,
+                                "FULCRUM_NODES="
+                                        + job.parts().stream()
+                                                .map(Part::hostName)
+                                                .collect(Collectors.joining(","))),
+                        job.isOfSlurm() ? Stream.empty() : ofMpi)
+                .toList();
     }
 
     /** The holder must have its new namespaces already. */
@@ -77,6 +92,9 @@ public record PartMounts(Path directory, Path shell) {
         write(holder, "hosts", 0644, names + KernelFiles.read(Path.of("/etc/hosts")));
         bind(holder, pathOf("hosts"), "/etc/hosts");
         SHELLS.forEach(name -> replaceShell(holder, name));
+        if (job.isOfSlurm()) {
+            replaceSrun(holder);
+        }
         showOwnDevices(holder);
     }
 
@@ -126,5 +144,24 @@ public record PartMounts(Path directory, Path shell) {
             done += holder.require(action, Nr.WRITE, fd, part, part.length());
         }
         holder.call(Nr.CLOSE, fd);
+    }
+
+    /** The real program may find its libraries beside its own directory. */
+    private void replaceSrun(Agent holder) throws IOException {
+        Path real = ChildProcesses.find("srun")
+                .orElseThrow(() -> new JobRefused(Obstacle.SLURM, "this node has no srun"))
+                .toRealPath();
+        try (InputStream script = Objects.requireNonNull(PartMounts.class.getResourceAsStream("srun.sh"))) {
+            write(holder, "bin/srun", 0755, new String(script.readAllBytes(), StandardCharsets.ISO_8859_1));
+        }
+        holder.require("creating a directory of the part", Nr.MKDIR, pathOf("real/bin"), 0755);
+        holder.require(
+                "linking the libraries of srun",
+                Nr.SYMLINK,
+                real.resolveSibling("../lib").toString(),
+                pathOf("real/lib"));
+        write(holder, "real/bin/srun", 0755, "");
+        bind(holder, real.toString(), pathOf("real/bin/srun"));
+        bind(holder, pathOf("bin/srun"), real.toString());
     }
 }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job.service;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,6 +63,14 @@ final class PartStarts implements PartLauncher {
 
     @Override
     public JobTicket prepare(Job job, List<String> nodes, JobOwner owner) throws IOException {
+        return ask(
+                        nodes.getFirst(),
+                        new JobMessage.ExpectFirstPart(withParts(job, nodes), owner, context.self()),
+                        JobMessage.Expected.class)
+                .ticket();
+    }
+
+    private Job withParts(Job job, List<String> nodes) throws IOException {
         List<Part> parts = onAll(nodes, _ -> new JobMessage.Describe(job), JobMessage.Described.class).stream()
                 .map(JobMessage.Described::part)
                 .toList();
@@ -67,24 +78,22 @@ final class PartStarts implements PartLauncher {
                 || parts.stream().map(Part::hostName).distinct().count() < parts.size()) {
             throw new IOException("two of the nodes have the same address or host name");
         }
-        Job first = new Job(
-                job.id(),
-                job.name(),
-                job.command(),
-                job.uid(),
-                job.user(),
-                job.startedMillis(),
-                1,
-                0,
-                0,
-                0,
-                job.slurmId(),
-                parts);
-        return ask(
-                        nodes.getFirst(),
-                        new JobMessage.ExpectFirstPart(first, owner, context.self()),
-                        JobMessage.Expected.class)
-                .ticket();
+        return job.asFirstPart(job.command(), parts);
+    }
+
+    @Override
+    public List<String> startScript(
+            Job planned, List<String> nodes, JobOwner owner, Function<Job, List<String>> variables) throws IOException {
+        Job job = withParts(planned, nodes);
+        String secret = newSecret();
+        PartNetwork network = create(job, owner);
+        int unusedPid = startProcess(
+                "script",
+                network,
+                owner,
+                Stream.concat(variablesOf(job, secret).stream(), variables.apply(job).stream())
+                        .toList());
+        return startOthers(network, owner, new ProcessTerms(ProcessTerms.Kind.NORMAL, true, false), secret);
     }
 
     private <T extends JobMessage> T ask(String node, JobMessage message, Class<T> answer) throws IOException {
@@ -163,40 +172,77 @@ final class PartStarts implements PartLauncher {
         if (network == null || owner == null) {
             return Optional.empty();
         }
-        Job planned = network.job();
-        Job job = new Job(
-                planned.id(),
-                planned.name(),
-                command,
-                planned.uid(),
-                planned.user(),
-                planned.startedMillis(),
-                1,
-                0,
-                0,
-                0,
-                planned.slurmId(),
-                planned.parts());
-        begin(network, job, pid);
+        begin(network, network.job().asFirstPart(command, network.job().parts()), pid);
+        String secret = newSecret();
+        List<String> warnings = startOthers(network, owner, terms, secret);
+        return Optional.of(new FirstPart(network.job(), variablesOf(network.job(), secret), warnings));
+    }
+
+    private String newSecret() {
         byte[] bits = new byte[SECRET_BYTES];
         random.nextBytes(bits);
-        String secret = HexFormat.of().formatHex(bits);
-        List<String> warnings =
-                new ArrayList<>(warningsOf(network).stream().map(Reason::text).toList());
+        return HexFormat.of().formatHex(bits);
+    }
+
+    private List<String> variablesOf(Job job, String secret) {
+        return Stream.concat(context.networks().mounts().variables(job).stream(), Stream.of(secretVariable(secret)))
+                .toList();
+    }
+
+    /** Returns the warnings of all parts. */
+    private List<String> startOthers(PartNetwork first, JobOwner owner, ProcessTerms terms, String secret)
+            throws IOException {
+        Job job = first.job();
         try {
-            onAll(
-                            job.parts().stream().skip(1).map(Part::name).toList(),
-                            i -> new JobMessage.StartPart(job.newPart(i + 1), owner, terms, secret),
-                            JobMessage.Answer.class)
-                    .forEach(answer -> answer.reasons().forEach(reason -> warnings.add(reason.text())));
+            List<JobMessage.Answer> answers = onAll(
+                    job.parts().stream().skip(1).map(Part::name).toList(),
+                    i -> new JobMessage.StartPart(job.newPart(i + 1), owner, terms, secret),
+                    JobMessage.Answer.class);
+            return Stream.concat(
+                            warningsOf(first).stream(), answers.stream().flatMap(answer -> answer.reasons().stream()))
+                    .map(Reason::text)
+                    .toList();
         } finally {
-            routes.connect(network);
+            routes.connect(first);
         }
-        return Optional.of(new FirstPart(
-                network.job(),
-                Stream.concat(context.networks().mounts().variables(job).stream(), Stream.of(secretVariable(secret)))
-                        .toList(),
-                warnings));
+    }
+
+    /**
+     * Starts the first process of a part with an order of {@code fulcrum-job}. After a failure, the network is gone.
+     */
+    private int startProcess(String order, PartNetwork network, JobOwner owner, List<String> variables)
+            throws IOException {
+        Job job = network.job();
+        ProcessId first = ProcessId.NONE;
+        try {
+            first = ProcessId.of(JobUnits.start(
+                    context.programs().job(),
+                    Stream.of(
+                                    List.of(
+                                            order,
+                                            Integer.toString(
+                                                    network.namespace().holder().pid()),
+                                            context.networks()
+                                                    .mounts()
+                                                    .directory()
+                                                    .toString(),
+                                            job.id(),
+                                            "FULCRUM_JOB=" + job.id(),
+                                            "FULCRUM_HOME_NODE=" + context.self()),
+                                    variables,
+                                    owner.words())
+                            .flatMap(List::stream)
+                            .toList()));
+            context.home().participantOf(job).afterStart(first.pid());
+            begin(network, job, first.pid());
+            return first.pid();
+        } catch (IOException | RuntimeException e) {
+            if (job.position() != 0) {
+                first.signal(SIGKILL);
+            } // a script ends when its proxy gives up
+            context.networks().remove(network);
+            throw e;
+        }
     }
 
     private static String secretVariable(String secret) {
@@ -218,22 +264,7 @@ final class PartStarts implements PartLauncher {
 
     JobMessage start(JobMessage.StartPart order) throws IOException {
         PartNetwork network = create(order.job(), order.owner());
-        int pid;
-        try {
-            List<String> words = new ArrayList<>(List.of(
-                    "part",
-                    Integer.toString(network.namespace().holder().pid()),
-                    context.networks().mounts().directory().toString(),
-                    secretVariable(order.secret()),
-                    "FULCRUM_JOB=" + order.job().id(),
-                    "FULCRUM_HOME_NODE=" + context.self()));
-            words.addAll(order.owner().words());
-            pid = JobUnits.start(context.programs().job(), words);
-            begin(network, order.job(), pid);
-        } catch (IOException | RuntimeException e) {
-            context.networks().remove(network);
-            throw e;
-        }
+        int pid = startProcess("part", network, order.owner(), List.of(secretVariable(order.secret())));
         routes.connect(network);
         try {
             ProcessKey unusedKey =

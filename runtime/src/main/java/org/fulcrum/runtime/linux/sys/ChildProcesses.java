@@ -4,11 +4,15 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
 
 /**
  * Starts child processes of this runtime. Until a child executes its program, it has a copy of each descriptor of the
@@ -75,5 +79,15 @@ public final class ChildProcesses {
         } finally {
             LOCK.writeLock().unlock();
         }
+    }
+
+    /** Returns the file of a program, from the runtime's PATH or from the directories for daemons. */
+    public static Optional<Path> find(String program) {
+        return Stream.of((Objects.requireNonNullElse(System.getenv("PATH"), "") + ":/usr/local/sbin:/usr/sbin")
+                        .split(":"))
+                .filter(directory -> directory.startsWith("/"))
+                .map(directory -> Path.of(directory, program))
+                .filter(Files::isExecutable)
+                .findFirst();
     }
 }

@@ -105,6 +105,9 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case JobRequest.KillStored r ->
                 on(Action.KILL, node, "stored job " + r.job() + " with signal " + r.signal());
             case JobRequest.CancelHandover r -> on(Action.CANCEL, node, r.pid(), "job " + r.job());
+            case JobRequest.HandOver r -> on(Action.NODE_REQUEST, node, "hand job " + r.job() + " over to " + r.to());
+            case JobRequest.StoreParts r ->
+                on(Action.NODE_REQUEST, node, "store the parts of Slurm job " + r.slurmId());
             case JobRequest.Preempt r -> on(Action.NODE_REQUEST, node, "preempt Slurm job " + r.slurmId());
             case JobRequest.Reboot r ->
                 switch (r.step()) {

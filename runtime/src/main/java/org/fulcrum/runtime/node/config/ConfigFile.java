@@ -145,7 +145,11 @@ public final class ConfigFile {
                         : SlurmTime.parse(total)
                                 .or(() -> Durations.parseSeconds(total))
                                 .orElseThrow(() -> entries.wrong(
-                                        "slurm.total.time", total, "off, or a time as in Slurm, such as 7-00:00")));
+                                        "slurm.total.time", total, "off, or a time as in Slurm, such as 7-00:00")),
+                Stream.of(matching("slurm.movable", "", "[\\w.,\\s-]*", "names of partitions, separated by commas")
+                                .split("[,\\s]+"))
+                        .filter(name -> !name.isEmpty())
+                        .collect(Collectors.toSet()));
     }
 
     private Optional<Path> checkpointDirectory() throws InvalidFileException {

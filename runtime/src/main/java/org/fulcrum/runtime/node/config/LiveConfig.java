@@ -32,6 +32,7 @@ public final class LiveConfig {
             "slurm.follow",
             "slurm.moves",
             "slurm.total.time",
+            "slurm.movable",
             "stop.guests",
             "stop.own",
             "automation",

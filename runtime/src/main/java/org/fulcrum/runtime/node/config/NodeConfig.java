@@ -66,7 +66,7 @@ import org.fulcrum.runtime.slurm.SlurmRules;
  *     automatically; default: no
  * @param checkpointDirectory {@code checkpoint.directory}: directory on shared storage for stored jobs; default: none
  * @param checkpointKey {@code checkpoint.key}: the key that seals stored jobs; default: the cluster key
- * @param slurm {@code slurm.follow} and {@code slurm.total.time}
+ * @param slurm {@code slurm.follow}, {@code slurm.movable} and {@code slurm.total.time}
  * @param reboot {@code reboot.command}, {@code reboot.check} and {@code reboot.timeout}
  */
 public record NodeConfig(

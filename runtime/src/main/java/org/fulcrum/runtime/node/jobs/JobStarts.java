@@ -77,23 +77,35 @@ public final class JobStarts {
      * Prepares a job with a part on each of some nodes. Returns the ticket with which its caller starts the first part.
      */
     public JobTicket prepareParts(String name, List<String> nodes, JobOwner owner) throws OperatorException {
-        Job job = new Job(
+        try {
+            return moves.parts().prepare(planned(name, "", owner.uid(), ""), nodes, owner);
+        } catch (IOException failed) {
+            throw new OperatorException(Obstacle.REFUSED.code(), Failures.describe(failed));
+        }
+    }
+
+    /** Returns the job that the proxy of a Slurm job would start in a job network. */
+    public Job plannedBy(int proxyPid, int uid) {
+        return planned(
+                slurmName(proxyPid),
+                program(ProcFs.text(proxyPid, "cmdline").orElse("")),
+                uid,
+                JobGroups.of(proxyPid).map(JobGroups::id).orElse(""));
+    }
+
+    private Job planned(String name, String command, int uid, String slurmId) {
+        return new Job(
                 registry.newId(),
                 shortened(name, MAX_NAME_CHARS),
-                "",
-                owner.uid(),
-                userNames.apply(owner.uid()),
+                shortened(command, MAX_COMMAND_CHARS),
+                uid,
+                userNames.apply(uid),
                 System.currentTimeMillis(),
                 1,
                 0,
                 0,
                 0,
-                "");
-        try {
-            return moves.parts().prepare(job, nodes, owner);
-        } catch (IOException failed) {
-            throw new OperatorException(Obstacle.REFUSED.code(), Failures.describe(failed));
-        }
+                slurmId);
     }
 
     /** Returns whether a process is in a job network. */

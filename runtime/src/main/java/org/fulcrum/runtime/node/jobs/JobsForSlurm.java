@@ -2,21 +2,29 @@ package org.fulcrum.runtime.node.jobs;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.PartResults;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.requeue.LocalJobs;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
 
 /**
  * The jobs of this node, as the handover of Slurm jobs sees them. Thread-safe.
@@ -109,5 +117,51 @@ record JobsForSlurm(
     @Override
     public boolean isFirstNode() {
         return canStore() && site.isFirstStoringNode();
+    }
+
+    @Override
+    public List<String> nodesOf(SlurmJob job) throws IOException {
+        Map<String, String> present = site.storingNodes().stream()
+                .collect(Collectors.toMap(SlurmController::slurmName, name -> name, (first, _) -> first));
+        List<String> nodes = new ArrayList<>();
+        for (String name : job.nodes()) {
+            nodes.add(Optional.ofNullable(present.get(name))
+                    .orElseThrow(() -> new IOException("Fulcrum does not answer on " + name)));
+        }
+        if (nodes.isEmpty()) {
+            throw new IOException("the job has no allocation");
+        }
+        return nodes;
+    }
+
+    @Override
+    public MoveResult askLeader(JobRequest.HandOver order) throws OperatorException {
+        String leader = site.survey(order.job(), Caller.runtimeOf(self)).latest().stream()
+                .filter(row -> row.state().equals(JobRow.RUNNING))
+                .map(JobRow::home)
+                .findFirst()
+                .orElseThrow(() -> new OperatorException(
+                        "not-now", "the first part of job " + order.job() + " does not run now; try again"));
+        return await(send(leader, order));
+    }
+
+    @Override
+    public MoveResult askAll(List<String> nodes, JobRequest.StoreParts order) throws OperatorException {
+        return await(PartResults.together(
+                nodes.stream().map(node -> send(node, order)).toList()));
+    }
+
+    private CompletableFuture<MoveResult> send(String node, JobRequest order) {
+        return site.membership().controlPlane().requests().moveJob(node, order, Caller.runtimeOf(self));
+    }
+
+    private static MoveResult await(CompletableFuture<MoveResult> result) throws OperatorException {
+        try {
+            return result.join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof OperatorException known
+                    ? known
+                    : new OperatorException("internal", Failures.describe(failed));
+        }
     }
 }

@@ -95,7 +95,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 new JobsForSlurm(self, parts, registry, site, this::mover, this::stored),
                 parts.slurm.watch(),
                 config.current(),
-                () -> config.current().slurm().maxTotalTime());
+                () -> config.current().slurm());
         listing = new JobListing(
                 self,
                 registry,
@@ -264,6 +264,8 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             case JobRequest.KillStored r -> json(id, stored.kill(r, caller));
             case JobRequest.CheckStore r -> json(id, stored.check(r.reseals()));
             case JobRequest.CancelHandover r -> json(id, slurm.cancel(orders.controlledJob(r, caller), caller));
+            case JobRequest.HandOver r -> new ControlMessage.MoveEnded(id, slurm.handOver(r, caller.node()));
+            case JobRequest.StoreParts r -> new ControlMessage.MoveEnded(id, slurm.storeParts(r));
             case JobRequest.Preempt r -> {
                 slurm.preempt(r.slurmId());
                 yield json(id, self);

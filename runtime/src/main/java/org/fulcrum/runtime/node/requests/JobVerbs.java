@@ -32,6 +32,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.PartResults;
 import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.jobs.JobRow;
 import org.fulcrum.runtime.node.jobs.JobSurvey;
@@ -133,6 +134,9 @@ record JobVerbs(
             } else if (!job.state().equals(JobRow.UNREACHABLE)) {
                 answer.addProperty("moving", true);
             }
+            if (!job.parts().isEmpty()) {
+                answer.addProperty("network", true);
+            }
             JobRow.Slurm slurm = job.slurm();
             if (slurm != null && job.state().equals(JobRow.STORED)) {
                 member.nodeParts().ifPresent(node -> node.jobs().slurm().noteProxy(callerPid, id, slurm.id()));
@@ -178,6 +182,15 @@ record JobVerbs(
         return parts;
     }
 
+    /**
+     * Returns the parts that need an order to hibernate or to resume. Under Slurm, the other parts follow the first
+     * one.
+     */
+    private List<JobRow> orderedParts() throws OperatorException {
+        List<JobRow> parts = allParts();
+        return parts.getFirst().slurm() == null ? parts : parts.subList(0, 1);
+    }
+
     /** Returns whether the request names a job by an id, and neither one of its parts nor one of its processes. */
     private boolean namesWholeJob() throws OperatorException {
         return fields.text("job").matches("j-[a-z0-9]{12}|slurm/[^/]+");
@@ -198,7 +211,7 @@ record JobVerbs(
         for (JobRow part : allParts()) {
             verdicts.put(part.parts().getFirst().name(), explain(requireLiving(part)));
         }
-        return LocalReplies.ok("verdict", SnapshotJson.verdict(PartOrders.sum(verdicts)));
+        return LocalReplies.ok("verdict", SnapshotJson.verdict(PartResults.sum(verdicts)));
     }
 
     private Verdict explain(JobRow job) throws OperatorException {
@@ -279,7 +292,7 @@ record JobVerbs(
      * others resume.
      */
     private JsonObject hibernate() throws OperatorException, IOException {
-        List<JobRow> all = allParts();
+        List<JobRow> all = orderedParts();
         List<JobRow> parts = new ArrayList<>();
         for (JobRow part : all) {
             if (!isAtRest(part)) {
@@ -297,7 +310,7 @@ record JobVerbs(
                 .toList();
         return await(
                 all.getFirst(),
-                PartOrders.together(moves)
+                PartResults.together(moves)
                         .whenCompleteAsync(
                                 (result, _) -> {
                                     if (result == null || !result.succeeded()) {
@@ -323,7 +336,7 @@ record JobVerbs(
     }
 
     private JsonObject resume() throws OperatorException, IOException {
-        List<JobRow> all = namesWholeJob() ? allParts() : List.of(knownJob(id()));
+        List<JobRow> all = namesWholeJob() ? orderedParts() : List.of(knownJob(id()));
         JobRow job = all.getFirst();
         String node = storingNode();
         String to = fields.text("to");
@@ -339,7 +352,7 @@ record JobVerbs(
                     "job " + job.id() + " is not stored, but " + job.state()
                             + (job.detail().isEmpty() ? "" : ": " + job.detail()));
         }
-        return await(job, PartOrders.together(moves));
+        return await(job, PartResults.together(moves));
     }
 
     private String storingNode() throws OperatorException {

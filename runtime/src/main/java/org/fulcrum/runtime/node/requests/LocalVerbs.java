@@ -84,6 +84,7 @@ public final class LocalVerbs implements VerbHandler {
             case "best-nodes" -> NodeVerbs.bestNodes(member, fields, caller.pid());
             case "slurm-prolog" -> SlurmVerbs.prolog(member, user);
             case "slurm-start" -> SlurmVerbs.start(member, caller);
+            case "slurm-network" -> SlurmVerbs.network(member, caller);
             case "slurm-waits" -> SlurmVerbs.waits(member, access.viewOf(user));
             case "reboot" -> NodeVerbs.reboot(member, fields, user);
             case "site" -> NodeVerbs.site(operator, fields);
@@ -174,7 +175,7 @@ public final class LocalVerbs implements VerbHandler {
                         .starts()
                         .launched(pid, fields.optionalText("name").orElse("")))
                 .ifPresent(environment::add);
-        if (here.isBest()) {
+        if (here.isBest() && !answer.has("firstPart")) {
             environment.add(JobStarts.BEST_HOME + "=1");
         }
         answer.add("environment", environment);

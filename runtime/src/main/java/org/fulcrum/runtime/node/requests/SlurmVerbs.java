@@ -5,16 +5,18 @@ import com.google.gson.JsonPrimitive;
 import java.util.List;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
+import org.fulcrum.runtime.node.jobs.NodeJobs;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
+import org.fulcrum.runtime.node.requeue.NetworkStarts;
 import org.fulcrum.runtime.node.requeue.SlurmJobs;
 import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 
 /**
- * Handles the requests about Slurm at the local socket: {@code slurm-prolog}, {@code slurm-start} and
- * {@code slurm-waits}.
+ * Handles the requests about Slurm at the local socket: {@code slurm-prolog}, {@code slurm-start},
+ * {@code slurm-network} and {@code slurm-waits}.
  */
 final class SlurmVerbs {
     private SlurmVerbs() {}
@@ -30,14 +32,27 @@ final class SlurmVerbs {
 
     /** Tells a proxy whether it must wait for a job that has moved, instead of starting its script. */
     static JsonObject start(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
-        SlurmJobs.Start start = member.nodeParts()
-                .orElseThrow(() -> new OperatorException("no-node", "this member is an observer"))
-                .jobs()
-                .slurm()
-                .answerProxy(caller.pid(), caller.uid());
+        NodeJobs jobs = jobsOf(member);
+        SlurmJobs.Start start = jobs.slurm()
+                .answerProxy(caller.pid(), caller.uid(), () -> jobs.starts().plannedBy(caller.pid(), caller.uid()));
         JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(start.job().orElse("")));
+        start.network().ifPresent(id -> answer.addProperty("network", id));
         start.warning().ifPresent(text -> answer.addProperty("warning", text));
         return answer;
+    }
+
+    /** Starts the parts for a proxy that has got the id of a job with a job network. */
+    static JsonObject network(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        NetworkStarts.Result result = jobsOf(member).slurm().networks().start(caller);
+        JsonObject answer = LocalReplies.ok("started", new JsonPrimitive(result.hasStarted()));
+        result.warning().ifPresent(text -> answer.addProperty("warning", text));
+        return answer;
+    }
+
+    private static NodeJobs jobsOf(ClusterOperator.MemberParts member) throws OperatorException {
+        return member.nodeParts()
+                .orElseThrow(() -> new OperatorException("no-node", "this member is an observer"))
+                .jobs();
     }
 
     /** Returns the jobs that have left their allocation, and wait for a new one. */

@@ -5,13 +5,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.PartResults;
+import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -32,8 +41,15 @@ final class Arrivals {
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private static final long PART_POLL_NANOS = 500_000_000;
+
     private final Requeue.Context context;
     private final Set<String> arriving = ConcurrentHashMap.newKeySet();
+
+    /** A further part must not resume while the leader of a handover takes it for stored. */
+    private final List<Object> partLocks =
+            Stream.generate(Object::new).limit(64).toList();
+
     private final Semaphore turns = new Semaphore(MAX_IN_FLIGHT, true);
 
     Arrivals(Requeue.Context context) {
@@ -45,7 +61,11 @@ final class Arrivals {
         if (arriving.add(jobId)) {
             Thread.ofPlatform().daemon().name("resume " + jobId).start(() -> {
                 try {
-                    resume(jobId, slurmId);
+                    if (jobId.equals(Job.wholeId(jobId))) {
+                        resume(jobId, slurmId);
+                    } else {
+                        resumePart(jobId, slurmId);
+                    }
                 } catch (IOException | RuntimeException e) {
                     LOG.warn(
                             LogEvent.SLURM_FAILED,
@@ -84,16 +104,92 @@ final class Arrivals {
                 }
                 return;
             }
-            String code = failure.get().code();
-            if (code.equals("not-stored") || code.equals("in-doubt")) {
+
+            if (isSettledElsewhere(failure.get())) {
                 return;
             }
-            if (code.equals(Obstacle.CHANGED_FILE.code()) || System.nanoTime() - startNanos > TIMEOUT_NANOS) {
+            if (isFinal(failure.get(), startNanos)) {
                 giveUp(job.get(), jobId, failure.get());
                 return;
             }
             LockSupport.parkNanos(RETRY_NANOS);
         }
+    }
+
+    private static boolean isSettledElsewhere(Reason failure) {
+        return failure.code().equals("not-stored") || failure.code().equals("in-doubt");
+    }
+
+    private static boolean isFinal(Reason failure, long startNanos) {
+        return failure.code().equals(Obstacle.CHANGED_FILE.code()) || System.nanoTime() - startNanos > TIMEOUT_NANOS;
+    }
+
+    private Object lockOf(String slurmId) {
+        return partLocks.get(Math.floorMod(slurmId.hashCode(), partLocks.size()));
+    }
+
+    /**
+     * A further part resumes when the ticket is closed: after the first part, or after a handover that has failed. If
+     * the part cannot resume, the whole job is stored again, and waits for a person.
+     */
+    private void resumePart(String partId, String slurmId) throws IOException {
+        for (long startNanos = System.nanoTime(); ; LockSupport.parkNanos(PART_POLL_NANOS)) {
+            Optional<Reason> failure;
+            synchronized (lockOf(slurmId)) {
+                Optional<SlurmJob> job =
+                        SlurmController.job(slurmId).filter(found -> isNewAllocation(found, context.self()));
+                if (job.isEmpty()) {
+                    return;
+                }
+                Optional<Ticket> ticket = Ticket.of(job.get());
+                if (ticket.filter(Ticket::isOpen).isPresent()) {
+                    startNanos = System.nanoTime();
+                    continue;
+                }
+                failure = attempt(
+                        partId,
+                        ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE))
+                                .isPresent());
+            }
+            if (failure.isEmpty() || isSettledElsewhere(failure.get())) {
+                return;
+            }
+            if (isFinal(failure.get(), startNanos)) {
+                LOG.warn(
+                        LogEvent.SLURM_FAILED,
+                        "part {} cannot resume on this node, so its job is held in Slurm: {}",
+                        partId,
+                        failure.get().text());
+                try {
+                    MoveResult unusedResult = context.jobs()
+                            .askLeader(new JobRequest.HandOver(Job.wholeId(partId), Job.STORAGE, "", MoveCause.ORDER));
+                    return;
+                } catch (OperatorException e) {
+                    throw new IOException(e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    /** Stores the further parts of a job that run on this node. The job's ticket must be open. */
+    MoveResult storeParts(JobRequest.StoreParts request) throws OperatorException {
+        Set<Reason> warnings = new CopyOnWriteArraySet<>();
+        MoveResult result = new MoveResult.Moved(new MoveCost(context.self(), Job.STORAGE, 0, 0, 0));
+        synchronized (lockOf(request.slurmId())) {
+            for (Job part : context.jobs().runningJobs()) {
+                if (part.slurmId().equals(request.slurmId()) && part.position() != 0) {
+                    result = PartResults.sum(
+                            result,
+                            context.moves()
+                                    .move(
+                                            part,
+                                            Job.STORAGE,
+                                            new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause()),
+                                            warnings::add));
+                }
+            }
+        }
+        return result.withWarnings(List.copyOf(warnings));
     }
 
     /** Slurm refuses to change a job that has ended since its resume. Such a job needs no change. */

@@ -1,12 +1,15 @@
 package org.fulcrum.runtime.node.requeue;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.SlurmJob;
 
 /**
  * The jobs of this node and of the checkpoint directory, as the handover of Slurm jobs sees them. Implementations are
@@ -60,4 +63,13 @@ public interface LocalJobs {
 
     /** Returns whether this node is the one of its site that searches for preempted jobs. */
     boolean isFirstNode();
+
+    /** Returns the nodes of an allocation by their names in Fulcrum. Throws if one of them is not present. */
+    List<String> nodesOf(SlurmJob job) throws IOException;
+
+    /** Sends an order to the home of a job's first part, and waits for its result. */
+    MoveResult askLeader(JobRequest.HandOver order) throws OperatorException;
+
+    /** Sends an order to some nodes at the same time, and waits for all results. */
+    MoveResult askAll(List<String> nodes, JobRequest.StoreParts order) throws OperatorException;
 }

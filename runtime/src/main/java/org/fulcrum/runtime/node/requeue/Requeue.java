@@ -20,8 +20,10 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobWait;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.PartResults;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.log.Failures;
@@ -171,7 +173,7 @@ final class Requeue {
             writeTicket(slurmJob);
             interim.takeFrom(proxy);
             context.faults.reached(SlurmFaultPoint.SLURM_DETACHED);
-            if (proxy.job().hasRunningStep()) {
+            if (proxy.hasRunningStep(job)) {
                 throw new IOException("the script has just started srun");
             }
             if (cancelledBy.isPresent()) {
@@ -181,7 +183,7 @@ final class Requeue {
                 requeuedNanos = System.nanoTime();
                 requeue(slurmJob);
             } else {
-                result = context.moves.move(job, Job.STORAGE, options, warnings);
+                storeAllParts(slurmJob);
             }
         } catch (OperatorException inDoubt) {
             end.completeExceptionally(inDoubt);
@@ -190,6 +192,27 @@ final class Requeue {
             if (e instanceof SlurmException failed && failed.isRefusal()) {
                 record = record.with(RequeueRecord.Stage.PREPARING);
             }
+        }
+    }
+
+    /** The first part is the last one, so that its fate is the job's. If it stays, the holders resume the others. */
+    private void storeAllParts(SlurmJob slurmJob) throws IOException, OperatorException {
+        if (!job.hasPeers()) {
+            result = context.moves.move(job, Job.STORAGE, options, warnings);
+            return;
+        }
+        try {
+            result = context.jobs.askAll(
+                    context.jobs.nodesOf(slurmJob), new JobRequest.StoreParts(job.slurmId(), options.cause()));
+        } catch (OperatorException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        if (result.succeeded()) {
+            MoveResult others = result;
+            others.warnings().forEach(warnings);
+            result = rolledBack("the handover was interrupted");
+            result = PartResults.sum(
+                    context.moves.move(job, Job.STORAGE, options, warnings), others.withWarnings(List.of()));
         }
     }
 
@@ -343,7 +366,7 @@ final class Requeue {
     }
 
     private void giveBack() throws IOException {
-        Optional<BatchProxy> proxy = BatchProxy.find(context.self, job.slurmId(), job.uid());
+        Optional<BatchProxy> proxy = BatchProxy.find(context.self, job);
         if (proxy.isPresent()) {
             interim.giveTo(proxy.get());
             finish(Optional.empty());
@@ -388,6 +411,9 @@ final class Requeue {
         }
         if (isLocal()) {
             openLocalNode();
+        }
+        if (isLocal() || job.hasPeers()) {
+            Tickets.awaitNextSecond();
         }
         SlurmController.setHeld(slurmJob, false);
         releasedNanos = OptionalLong.of(System.nanoTime());
@@ -474,8 +500,7 @@ final class Requeue {
     }
 
     private void enterLocalAllocation() throws IOException {
-        Optional<BatchProxy> proxy =
-                BatchProxy.find(context.self, job.slurmId(), job.uid()).filter(found -> found.awaits(job.id()));
+        Optional<BatchProxy> proxy = BatchProxy.find(context.self, job).filter(found -> found.awaits(job.id()));
         if (proxy.isPresent()) {
             thaw();
             Set<Integer> processes = interim.processes();
@@ -527,7 +552,8 @@ final class Requeue {
 
     private void finish(Optional<SlurmJob> living) throws IOException {
         boolean hasResumed = living.filter(found -> found.isOn(record.target())
-                        && Ticket.of(found).filter(Ticket::isOpen).isEmpty())
+                        && (hasResumedHere()
+                                || Ticket.of(found).filter(Ticket::isOpen).isEmpty()))
                 .isPresent();
         if (hasResumed
                 && result instanceof MoveResult.Moved(MoveCost cost, List<Reason> _)

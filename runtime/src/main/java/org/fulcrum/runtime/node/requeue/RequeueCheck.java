@@ -42,6 +42,7 @@ record RequeueCheck(
         Optional<String> directObstacle,
         List<Reason> warnings,
         Optional<Duration> idleLimit) {
+    private static final String ADVICE = "; next time, submit it with FULCRUM_NETWORK=on";
     private static final String AS_GUESTS = "; its processes can still move as guests";
 
     static OperatorException refusal(Job job, String cause) {
@@ -50,7 +51,7 @@ record RequeueCheck(
 
     /** Does the checks that need no controller. */
     static BatchProxy localChecks(String self, Job job, LocalJobs jobs) throws OperatorException {
-        BatchProxy proxy = BatchProxy.find(self, job.slurmId(), job.uid())
+        BatchProxy proxy = BatchProxy.find(self, job)
                 .orElseThrow(() -> refusal(
                         job,
                         "has no batch script with Fulcrum's proxy on this node; see docs/administrators/slurm.md"
@@ -58,8 +59,8 @@ record RequeueCheck(
         if (JobGroups.isFrozen(proxy.pid())) {
             throw refusal(job, "is suspended");
         }
-        if (proxy.job().hasRunningStep()) {
-            throw refusal(job, "has a running srun" + AS_GUESTS);
+        if (proxy.hasRunningStep(job)) {
+            throw refusal(job, "has a running srun" + (job.isPart() ? "" : ADVICE) + AS_GUESTS);
         }
         Set<Integer> others = proxy.followers();
         others.removeAll(jobs.members(job));
@@ -86,7 +87,7 @@ record RequeueCheck(
             throw new OperatorException(
                     "not-now", "the last handover of job " + job.id() + " has not ended; try again");
         }
-        Optional<String> obstacle = obstacle(slurmJob, System.currentTimeMillis());
+        Optional<String> obstacle = obstacle(slurmJob, job.parts().size(), System.currentTimeMillis());
         if (obstacle.isPresent()) {
             throw refusal(job, obstacle.get() + AS_GUESTS);
         }
@@ -99,7 +100,7 @@ record RequeueCheck(
                             + settings.trackingObstacle().get().describe());
         }
         String mode = proxy.variable("SLURM_OPEN_MODE");
-        if (mode.isEmpty() ? !settings.appendsOutput() : !mode.startsWith("a")) {
+        if (job.position() == 0 && (mode.isEmpty() ? !settings.appendsOutput() : !mode.startsWith("a"))) {
             throw refusal(
                     job,
                     "would lose its output in a requeue; set JobFileAppend=1, and submit without --open-mode=truncate");
@@ -153,14 +154,22 @@ record RequeueCheck(
         return proxy.hasOwnMounts(JobUnits.parent());
     }
 
+    /**
+     * Returns whether the job must go through storage. The parts of a job cannot stay on their nodes during a requeue.
+     */
+    boolean needsStorage() {
+        return hasPrivateDirectories() || job.hasPeers();
+    }
+
     /** Throws why the job cannot get an allocation on a certain other node, whichever it is. */
     void requireMovable(boolean canStore) throws OperatorException {
-        if (hasPrivateDirectories() && !canStore) {
+        if (needsStorage() && !canStore) {
             throw refusal(
                     job,
-                    "has private directories, which a requeue removes; it can move if all nodes have a checkpoint.directory");
+                    (job.hasPeers() ? "has several nodes" : "has private directories, which a requeue removes")
+                            + "; it can move if all nodes have a checkpoint.directory");
         }
-        if (directObstacle.isPresent() && (!hasPrivateDirectories() || node.awaitsShutdown())) {
+        if (directObstacle.isPresent() && (!needsStorage() || node.awaitsShutdown())) {
             throw refusal(job, "cannot change its node: " + directObstacle.get());
         }
         if (!partitionStartsJobs) {
@@ -181,12 +190,15 @@ record RequeueCheck(
                         + " s; raise SuspendTime, or add the node to SuspendExcNodes"));
     }
 
-    static Optional<String> obstacle(SlurmJob job, long nowMillis) {
+    static Optional<String> obstacle(SlurmJob job, int parts, long nowMillis) {
         if (!job.isBatch()) {
             return Optional.of("is interactive, and Slurm requeues only batch jobs");
         }
-        if (job.demands().nodeCount() > 1 || job.demands().isHeterogeneous()) {
-            return Optional.of("has several nodes or parts");
+        if (job.demands().isHeterogeneous()) {
+            return Optional.of("is heterogeneous");
+        }
+        if (job.demands().nodeCount() > Math.max(1, parts)) {
+            return Optional.of("has several nodes, but no job network" + ADVICE);
         }
         if (job.demands().hasDevices()) {
             return Optional.of("has generic resources, such as GPUs");
@@ -215,8 +227,9 @@ record RequeueCheck(
         Set<String> excluded = SlurmController.names(slurmJob.demands().excludedNodes());
         return nodes.stream()
                 .filter(to -> !to.name().equals(node.name())
+                        && !slurmJob.isOn(to.name())
                         && !excluded.contains(to.name())
-                        && to.fits(slurmJob.demands(), node)
+                        && to.fits(slurmJob.demands().perNode(), node)
                         && (goesFirst || !to.isPlanned()))
                 .map(SlurmNode::name)
                 .collect(Collectors.toSet());
@@ -224,7 +237,7 @@ record RequeueCheck(
 
     /** Returns the refusal for a job without room. {@code where} is such as {@code n2} or {@code another node}. */
     OperatorException noRoom(String where) {
-        SlurmJob.Demands demands = slurmJob.demands();
+        SlurmJob.Demands demands = slurmJob.demands().perNode();
         return refusal(
                 job,
                 "needs "
@@ -233,6 +246,17 @@ record RequeueCheck(
                                 : demands.processors() + (demands.processors() == 1 ? " processor" : " processors"))
                         + " and " + ByteSize.of(demands.memoryBytes()) + " in partition " + demands.partition()
                         + ", and Slurm has no such room on " + where);
+    }
+
+    /** Returns the nodes of the next allocation, if {@code target} replaces {@code leaving}. */
+    String nodesWith(String leaving, String target) {
+        return !job.hasPeers() || target.equals(Job.STORAGE)
+                ? target
+                : slurmJob.nodes().stream()
+                        .map(name -> name.equals(SlurmController.slurmName(leaving))
+                                ? SlurmController.slurmName(target)
+                                : name)
+                        .collect(Collectors.joining(","));
     }
 
     RequeueRecord firstRecord(String target, Ticket ticket, boolean hasPlaceholder, long nowMillis) {

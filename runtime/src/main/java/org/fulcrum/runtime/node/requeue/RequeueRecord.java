@@ -7,7 +7,8 @@ import org.fulcrum.runtime.job.Job;
  * The stored state of a {@link Requeue}. Everything else is read from Slurm and from the control groups. Release 0.2
  * has written the fields up to {@code drainReason}.
  *
- * @param target the node on which the job must get its next allocation; {@link Job#STORAGE} for any node
+ * @param target the node on which the job must get its next allocation, or a list of nodes; {@link Job#STORAGE} for any
+ *     node
  * @param cores the cores to reserve on the first target; 0 for the whole node
  * @param restarts Slurm's count of requeues during the allocation that must end
  * @param endMillis the end of the job's time, in milliseconds since 1970; 0 if it has no limit

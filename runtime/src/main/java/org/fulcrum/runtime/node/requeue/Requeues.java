@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -22,6 +23,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobWait;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -64,7 +66,9 @@ final class Requeues implements JobTransport {
     void start() {
         try {
             for (RequeueRecord record : context.records().readAll()) {
-                startThread(new Requeue(context, record, AFTER_RESTART, _ -> {}, true), _ -> {});
+                Requeue requeue = new Requeue(context, record, AFTER_RESTART, _ -> {}, true);
+                open.put(requeue.job().id(), requeue);
+                startThread(requeue, _ -> {});
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot continue the handovers of Slurm jobs: " + e.getMessage(), e);
@@ -72,7 +76,6 @@ final class Requeues implements JobTransport {
     }
 
     private void startThread(Requeue requeue, Consumer<Requeue> first) {
-        open.put(requeue.job().id(), requeue);
         Thread.ofPlatform().daemon().name("requeue " + requeue.job().id()).start(() -> {
             first.accept(requeue);
             requeue.run();
@@ -95,7 +98,7 @@ final class Requeues implements JobTransport {
 
     private RequeueCheck check(Job job, Duration maxAge) throws OperatorException, IOException {
         if (open.containsKey(job.id())) {
-            throw new OperatorException("not-now", "job " + job.id() + " is moving already");
+            throw moving(job);
         }
         return RequeueCheck.of(context.self(), job, context.jobs(), cluster, maxAge);
     }
@@ -104,7 +107,7 @@ final class Requeues implements JobTransport {
     private RequeueCheck check(Job job, Optional<String> node, MoveCause cause) throws OperatorException, IOException {
         RequeueCheck check = check(job, maxAge(cause));
         boolean isToStorage = node.equals(Optional.of(Job.STORAGE));
-        if ((isToStorage || check.hasPrivateDirectories())
+        if ((isToStorage || check.needsStorage())
                 && job.keeperPid() == 0
                 && !check.proxy().survivesStoring()) {
             throw RequeueCheck.refusal(
@@ -172,7 +175,7 @@ final class Requeues implements JobTransport {
     }
 
     private Verdict examine(RequeueCheck check, Optional<String> node, JobMoves.Options options) {
-        boolean isDirect = !node.equals(Optional.of(Job.STORAGE)) && !check.hasPrivateDirectories();
+        boolean isDirect = !node.equals(Optional.of(Job.STORAGE)) && !check.needsStorage();
         Verdict verdict = context.moves().explain(check.job(), isDirect ? node : Optional.of(Job.STORAGE), options);
         List<Reason> reasons = new ArrayList<>(verdict.reasons());
         reasons.addAll(check.warnings());
@@ -186,10 +189,9 @@ final class Requeues implements JobTransport {
     @Override
     public MoveResult move(Job job, String node, JobMoves.Options options, Consumer<Reason> warnings)
             throws OperatorException {
-        boolean isToStorage = node.equals(Job.STORAGE);
         RequeueCheck check;
         try {
-            if (!isToStorage && options.cause() != MoveCause.ORDER) {
+            if (!node.equals(Job.STORAGE) && options.cause() != MoveCause.ORDER) {
                 requireAnotherTry(job);
             }
             check = check(job, Optional.of(node), options.cause());
@@ -198,25 +200,82 @@ final class Requeues implements JobTransport {
         }
         Verdict verdict = examine(check, Optional.of(node), options);
         if (!verdict.possible()) {
-            return new MoveResult.Refused(verdict.reasons().stream()
-                    .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
-                    .toList());
+            return refusal(verdict);
         }
+        Optional<String> placeholder = rooms.idOf(job).filter(_ -> hasPlaceholderOn(job, node));
+        MoveResult result = job.position() != 0
+                ? context.jobs()
+                        .askLeader(new JobRequest.HandOver(
+                                Job.wholeId(job.id()), node, placeholder.orElse(""), options.cause()))
+                : handOver(
+                        check,
+                        check.nodesWith(context.self(), node),
+                        placeholder.isPresent(),
+                        options,
+                        warnings,
+                        () -> rooms.remove(job));
+        if (result.succeeded()) {
+            check.warnings().forEach(warnings);
+            result.warnings().forEach(warnings);
+        }
+        return result;
+    }
+
+    /** Carries out the handover for the node of a further part, which has checked the target. */
+    MoveResult lead(Job first, String leavingNode, JobRequest.HandOver request) throws OperatorException {
+        RequeueCheck check;
+        try {
+            check = check(first, Duration.ZERO);
+        } catch (OperatorException | IOException obstacle) {
+            return new MoveResult.Refused(List.of(blocker(obstacle)));
+        }
+        JobMoves.Options options = new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause());
+        Set<Reason> warnings = new CopyOnWriteArraySet<>();
+        Verdict verdict = examine(check, Optional.of(Job.STORAGE), options);
+        return !verdict.possible()
+                ? refusal(verdict)
+                : handOver(
+                                check,
+                                check.nodesWith(leavingNode, request.to()),
+                                !request.placeholder().isEmpty(),
+                                options,
+                                warnings::add,
+                                () -> rooms.cancel(request.placeholder()))
+                        .withWarnings(List.copyOf(warnings));
+    }
+
+    private MoveResult handOver(
+            RequeueCheck check,
+            String target,
+            boolean hasPlaceholder,
+            JobMoves.Options options,
+            Consumer<Reason> warnings,
+            Runnable freeRoom)
+            throws OperatorException {
         long now = System.currentTimeMillis();
         RequeueRecord record = check.firstRecord(
-                node, ticket(check, isToStorage, options.cause(), now), hasPlaceholderOn(job, node), now);
+                target, ticket(check, target.equals(Job.STORAGE), options.cause(), now), hasPlaceholder, now);
         Requeue requeue = new Requeue(context, record, options, warnings, false);
+        if (open.putIfAbsent(check.job().id(), requeue) != null) {
+            return new MoveResult.Refused(List.of(blocker(moving(check.job()))));
+        }
         startThread(
                 requeue,
                 started -> started.begin(check.slurmJob(), check.proxy(), () -> {
                     cluster.nodes().forget();
-                    rooms.remove(job);
+                    freeRoom.run();
                 }));
-        MoveResult result = await(requeue);
-        if (result.succeeded()) {
-            check.warnings().forEach(warnings);
-        }
-        return result;
+        return await(requeue);
+    }
+
+    private static OperatorException moving(Job job) {
+        return new OperatorException("not-now", "job " + job.id() + " is moving already");
+    }
+
+    private static MoveResult refusal(Verdict verdict) {
+        return new MoveResult.Refused(verdict.reasons().stream()
+                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                .toList());
     }
 
     private void requireAnotherTry(Job job) throws OperatorException {
@@ -230,7 +289,7 @@ final class Requeues implements JobTransport {
     private Ticket ticket(RequeueCheck check, boolean isToStorage, MoveCause cause, long nowMillis) {
         Ticket.State state = isToStorage && cause == MoveCause.ORDER
                 ? Ticket.State.HELD
-                : isToStorage || check.hasPrivateDirectories() ? Ticket.State.STORED : Ticket.State.MOVING;
+                : isToStorage || check.needsStorage() ? Ticket.State.STORED : Ticket.State.MOVING;
         Ticket ticket = Ticket.issue(
                 check.slurmJob(),
                 check.job().id(),

@@ -67,7 +67,7 @@ final class RoomQueue {
         long now = System.nanoTime();
         excludedNanos.values().removeIf(since -> now - since > EXCLUSION_NANOS);
         Set<String> excluded = Stream.concat(
-                        Stream.of(self),
+                        Stream.concat(Stream.of(self), slurmJob.nodes().stream()),
                         excludedNanos.keySet().stream()
                                 .filter(pair -> pair.jobId.equals(job.id()))
                                 .map(Exclusion::node))
@@ -114,12 +114,21 @@ final class RoomQueue {
         }
     }
 
+    /** Returns the id that Slurm has for the placeholder of a job. */
+    Optional<String> idOf(Job job) {
+        return Optional.ofNullable(byJob.get(job.id())).map(Place::slurmId);
+    }
+
     /** Cancels the placeholder of a job. After a failure, the next update does that. */
     synchronized void remove(Job job) {
-        Place place = byJob.remove(job.id());
+        Optional.ofNullable(byJob.remove(job.id())).map(Place::slurmId).ifPresent(this::cancel);
+    }
+
+    /** Cancels a placeholder of any node, unless the id is empty. */
+    synchronized void cancel(String slurmId) {
         try {
-            if (place != null) {
-                SlurmController.cancel(place.slurmId);
+            if (!slurmId.isEmpty()) {
+                SlurmController.cancel(slurmId);
             }
         } catch (IOException e) {
             mayHaveStrays = true;

@@ -8,8 +8,11 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.Obstacle;
@@ -26,6 +29,7 @@ import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmPartition;
+import org.fulcrum.runtime.slurm.SlurmRules;
 import org.fulcrum.runtime.wire.RecordFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +42,8 @@ public final class SlurmJobs implements AutoCloseable {
     private static final long PREEMPTION_POLL_NANOS = 3 * POLL_NANOS;
 
     private final Requeue.Context context;
-    private final Supplier<Duration> maxTotalTime;
+    private final Supplier<SlurmRules> rules;
+    private final NetworkStarts networks;
     private final ClusterFacts cluster = new ClusterFacts();
     private final RoomQueue rooms;
     private final Requeues requeues;
@@ -49,14 +54,14 @@ public final class SlurmJobs implements AutoCloseable {
     private long preemptionsNanos = System.nanoTime();
     private volatile boolean closed;
 
-    /** Creates the parts. {@code maxTotalTime} returns zero if jobs must end at their time limit. */
+    /** Creates the parts. */
     public SlurmJobs(
             String self,
             JobMoves moves,
             LocalJobs jobs,
             SlurmWatch watch,
             NodeConfig config,
-            Supplier<Duration> maxTotalTime) {
+            Supplier<SlurmRules> rules) {
         context = new Requeue.Context(
                 self,
                 moves,
@@ -65,7 +70,8 @@ public final class SlurmJobs implements AutoCloseable {
                 new RecordFiles<>(
                         config.stateDirectory().resolve("slurm"), ".requeue", RequeueRecord.class, RECORD_VERSION),
                 new FaultPoints(config.runDirectory()));
-        this.maxTotalTime = maxTotalTime;
+        this.rules = rules;
+        networks = new NetworkStarts(context, cluster);
         rooms = new RoomQueue(self, jobs);
         requeues = new Requeues(context, cluster, rooms, this::totalTimeOf);
         arrivals = new Arrivals(context);
@@ -77,7 +83,7 @@ public final class SlurmJobs implements AutoCloseable {
     private TotalTime totalTimeOf(BatchProxy proxy) {
         return TotalTime.of(
                 proxy.variable(TotalTime.VARIABLE),
-                maxTotalTime.get(),
+                rules.get().maxTotalTime(),
                 context.jobs().canStore());
     }
 
@@ -140,7 +146,7 @@ public final class SlurmJobs implements AutoCloseable {
     /** Returns whether Slurm has given a job an allocation on this node, whose proxy waits for the job. */
     public boolean isAwaited(Job job) {
         return job.isOfSlurm()
-                && BatchProxy.find(context.self(), job.slurmId(), job.uid())
+                && BatchProxy.find(context.self(), job)
                         .filter(proxy -> proxy.awaits(job.id()))
                         .isPresent();
     }
@@ -149,13 +155,19 @@ public final class SlurmJobs implements AutoCloseable {
      * The answer to a proxy that starts.
      *
      * @param job the job for which the proxy must wait; empty if it must start the script
+     * @param network the id of the new job, if its script must start in a job network
      * @param warning a line for the job's output
      */
-    public record Start(Optional<String> job, Optional<String> warning) {}
+    public record Start(Optional<String> job, Optional<String> network, Optional<String> warning) {}
 
-    /** Answers the proxy with this pid. */
-    public Start answerProxy(int pid, int uid) throws OperatorException {
-        Optional<BatchProxy> proxy = JobGroups.of(pid).map(groups -> new BatchProxy(pid, groups));
+    /** Returns what starts jobs in a job network. */
+    public NetworkStarts networks() {
+        return networks;
+    }
+
+    /** Answers the proxy with this pid. {@code planned} returns a new job for that proxy. */
+    public Start answerProxy(int pid, int uid, Supplier<Job> planned) throws OperatorException {
+        Optional<BatchProxy> proxy = BatchProxy.of(pid);
         if (proxy.isEmpty() || !SlurmController.isInstalled()) {
             throw new OperatorException(Obstacle.SLURM.code(), "this node does not see the caller's job in Slurm");
         }
@@ -163,10 +175,22 @@ public final class SlurmJobs implements AutoCloseable {
             Optional<String> job = proxy.get().variable("SLURM_RESTART_COUNT").isEmpty()
                     ? Optional.empty()
                     : awaitedJob(proxy.get().job().id(), uid);
-            return new Start(job, totalTimeOf(proxy.get()).warning().filter(_ -> job.isEmpty()));
+            return job.isPresent()
+                    ? new Start(job, Optional.empty(), Optional.empty())
+                    : firstStart(proxy.get(), planned);
         } catch (IOException e) {
             throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
         }
+    }
+
+    private Start firstStart(BatchProxy proxy, Supplier<Job> planned) {
+        Optional<BatchProxy> asking = Optional.of(proxy).filter(_ -> NetworkStarts.isWanted(proxy, rules.get()));
+        Optional<String> obstacle = asking.flatMap(NetworkStarts::obstacle).map(NetworkStarts.WITHOUT::concat);
+        return new Start(
+                Optional.empty(),
+                asking.filter(_ -> obstacle.isEmpty()).map(_ -> networks.plan(proxy, planned.get())),
+                Stream.concat(obstacle.stream(), totalTimeOf(proxy).warning().stream())
+                        .reduce((first, second) -> first + "; " + second));
     }
 
     /** A controller that has crashed may have lost the ticket of a stored job. */
@@ -176,7 +200,7 @@ public final class SlurmJobs implements AutoCloseable {
         if (job.isEmpty()) {
             job = context.jobs().storedJobs().stream()
                     .filter(found -> found.slurmId().equals(slurmId) && found.uid() == uid)
-                    .map(Job::id)
+                    .map(found -> Job.wholeId(found.id()))
                     .findFirst();
         }
         if (job.isEmpty() && ticket.isPresent()) {
@@ -229,9 +253,10 @@ public final class SlurmJobs implements AutoCloseable {
                 SlurmController.jobs("--states=RUNNING", "--partition=" + partitions).stream()
                         .filter(job -> job.isPreempted()
                                 && job.isRequeueable()
-                                && job.demands().nodeCount() == 1
+                                && !job.nodes().isEmpty()
                                 && Ticket.of(job).filter(Ticket::isOpen).isEmpty())
-                        .forEach(job -> context.jobs().reportPreemption(job.nodeList(), job.id()));
+                        .forEach(job ->
+                                context.jobs().reportPreemption(job.nodes().getFirst(), job.id()));
             }
         } catch (IOException e) {
             LOG.debug("cannot find the jobs that Slurm preempts", e);
@@ -241,8 +266,14 @@ public final class SlurmJobs implements AutoCloseable {
     /** Stores a job of this node that Slurm preempts. Does not wait. */
     public void preempt(String slurmId) {
         context.jobs().runningJobs().stream()
-                .filter(job ->
-                        job.slurmId().equals(slurmId) && requeues.of(job.id()).isEmpty())
+                .filter(job -> job.slurmId().equals(slurmId)
+                        && job.position() == 0
+                        && requeues.of(job.id()).isEmpty())
+                .filter(job -> job.isPart()
+                        || BatchProxy.find(context.self(), job)
+                                .filter(proxy ->
+                                        !proxy.variable("SLURM_JOB_NUM_NODES").equals("1"))
+                                .isEmpty())
                 .forEach(job -> Tenants.hibernate(context, job, MoveCause.PRIORITY, "Slurm preempts it"));
     }
 
@@ -277,5 +308,20 @@ public final class SlurmJobs implements AutoCloseable {
     public void close() {
         closed = true;
         requeues.all().forEach(Requeue::stop);
+    }
+
+    /** Leads the handover that the home of a further part asks for. */
+    public MoveResult handOver(JobRequest.HandOver request, String leavingNode) throws OperatorException {
+        Job first = context.jobs().runningJobs().stream()
+                .filter(job -> job.id().equals(request.job()) && job.isOfSlurm())
+                .findFirst()
+                .orElseThrow(() -> new OperatorException(
+                        "not-now", "job " + request.job() + " has just moved or ended; try again"));
+        return requeues.lead(first, leavingNode, request);
+    }
+
+    /** Stores the further parts of a job on this node, for the node that leads its handover. */
+    public MoveResult storeParts(JobRequest.StoreParts request) throws OperatorException {
+        return arrivals.storeParts(request);
     }
 }

@@ -52,7 +52,7 @@ final class SlurmParticipant implements JobParticipant {
     /** The proxy and its parent, which is slurmstepd. */
     @Override
     public Set<Integer> standIns() {
-        return BatchProxy.find(self, job.slurmId(), job.uid()).stream()
+        return BatchProxy.find(self, job).stream()
                 .flatMap(proxy -> Stream.concat(Stream.of(proxy.pid()), ProcFs.parent(proxy.pid()).stream()))
                 .collect(Collectors.toSet());
     }
@@ -69,9 +69,7 @@ final class SlurmParticipant implements JobParticipant {
 
     @Override
     public OptionalInt mountModel() {
-        return BatchProxy.find(self, job.slurmId(), job.uid())
-                .filter(proxy -> proxy.hasOwnMounts(JobUnits.parent()))
-                .stream()
+        return BatchProxy.find(self, job).filter(proxy -> proxy.hasOwnMounts(JobUnits.parent())).stream()
                 .mapToInt(BatchProxy::pid)
                 .findFirst();
     }
@@ -94,7 +92,7 @@ final class SlurmParticipant implements JobParticipant {
      */
     @Override
     public void beforeBuild(Agent ancestor) throws IOException {
-        BatchProxy proxy = awaitProxy();
+        BatchProxy proxy = awaitProxy(found -> found.awaits(job.id()));
         keeperGroups = JobGroups.groupsOf(ancestor.localPid());
         proxy.admit(ancestor.localPid());
         proxy.shareProcessors(ancestor.localPid());
@@ -122,11 +120,10 @@ final class SlurmParticipant implements JobParticipant {
     }
 
     /** Returns the proxy that waits for a job on this node. Waits up to 20 s for its start. */
-    private BatchProxy awaitProxy() throws IOException {
+    private BatchProxy awaitProxy(Predicate<BatchProxy> isMeant) throws IOException {
         long deadline = System.nanoTime() + PROXY_TIMEOUT_NANOS;
         do {
-            Optional<BatchProxy> proxy =
-                    BatchProxy.find(self, job.slurmId(), job.uid()).filter(found -> found.awaits(job.id()));
+            Optional<BatchProxy> proxy = BatchProxy.find(self, job).filter(isMeant);
             if (proxy.isPresent()) {
                 return proxy.get();
             }
@@ -145,5 +142,16 @@ final class SlurmParticipant implements JobParticipant {
     @Override
     public void afterBuild(int keeperPid) throws IOException {
         JobGroups.move(keeperPid, keeperGroups);
+    }
+
+    /** The parent of the first part is its witness, which must end with the allocation. */
+    @Override
+    public void afterStart(int firstPid) throws IOException {
+        BatchProxy proxy = awaitProxy(found -> job.position() == 0 || found.awaits(job.id()));
+        if (job.position() == 0) {
+            proxy.admit(ProcFs.parent(firstPid).orElseThrow(() -> new IOException("the script has ended")));
+        }
+        proxy.admit(firstPid);
+        proxy.shareProcessors(firstPid);
     }
 }

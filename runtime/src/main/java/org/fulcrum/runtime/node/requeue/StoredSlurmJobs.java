@@ -84,7 +84,7 @@ public final class StoredSlurmJobs {
         return all.stream()
                 .filter(found -> found.id().equals(job.slurmId())
                         && Ticket.of(found)
-                                .filter(ticket -> ticket.job().equals(job.id()))
+                                .filter(ticket -> ticket.job().equals(Job.wholeId(job.id())))
                                 .isPresent())
                 .findFirst();
     }

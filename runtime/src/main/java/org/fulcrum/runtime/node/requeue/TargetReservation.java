@@ -26,9 +26,12 @@ final class TargetReservation {
         name = BatchProxy.reservationOf(job.id());
     }
 
-    /** Reserves the whole local node, because it may be drained, and no other job must start while it is open. */
+    /**
+     * Reserves the whole local node, because it may be drained, and no other job must start while it is open. The same
+     * holds for all nodes of a job with several.
+     */
     void create(RequeueRecord record) throws IOException {
-        boolean overlaps = record.target().equals(self) || record.hasPlaceholder();
+        boolean overlaps = record.target().equals(self) || record.hasPlaceholder() || job.hasPeers();
         long left = record.ticket(System.currentTimeMillis()).leftSeconds();
         SlurmController.reserve(new SlurmController.Reservation(
                 name,
@@ -57,6 +60,7 @@ final class TargetReservation {
                 List<String> settings =
                         new ArrayList<>(List.of("ReqNodeList=", "ReservationName=" + name, "StartTime=now"));
                 settings.addAll(TicketSettings.limit(now, ticket.leftSeconds()));
+                settings.addAll(TicketSettings.shares(ticket));
                 if (!record.ticketText().isEmpty()) {
                     settings.add(TicketSettings.comment(now, ticket.with(Ticket.State.MOVING)));
                 }

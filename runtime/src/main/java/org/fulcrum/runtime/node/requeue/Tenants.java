@@ -106,7 +106,10 @@ final class Tenants {
 
     /** Returns the time of the next check. */
     private long checkRunning(Job job, Tenant tenant, long now) throws IOException {
-        Optional<BatchProxy> proxy = BatchProxy.find(context.self(), job.slurmId(), job.uid());
+        if (job.position() != 0) {
+            return Long.MAX_VALUE;
+        }
+        Optional<BatchProxy> proxy = BatchProxy.find(context.self(), job);
         Optional<TotalTime> total =
                 proxy.map(totalTimes).filter(found -> !found.time().isZero());
         Optional<SlurmJob> found = job.keeperPid() == 0 && total.isEmpty()

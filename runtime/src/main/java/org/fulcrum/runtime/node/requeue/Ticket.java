@@ -57,8 +57,17 @@ record Ticket(
         ROUND
     }
 
-    /** The settings that a handover changes. The times are 0 if the job has none. */
-    record Terms(long limitMinutes, long minMinutes, int nice, boolean isRequeueable) {}
+    /**
+     * The settings that a handover changes. The times are 0 if the job has none.
+     *
+     * @param nodes the number of nodes that each allocation must have; 0 for a job with one node
+     * @param share the processors that each of these nodes must give the job
+     */
+    record Terms(long limitMinutes, long minMinutes, int nice, boolean isRequeueable, int nodes, int share) {
+        Terms(long limitMinutes, long minMinutes, int nice, boolean isRequeueable) {
+            this(limitMinutes, minMinutes, nice, isRequeueable, 0, 0);
+        }
+    }
 
     private static final Pattern WORD =
             Pattern.compile(" ?fulcrum:job=(j-[a-z0-9]{1,32})((?:,[a-z]+=[a-z0-9-]{1,18})*)");
@@ -67,11 +76,14 @@ record Ticket(
     static Ticket issue(SlurmJob slurmJob, String job, State state, Set<Flag> flags, long nowMillis) {
         Optional<Ticket> earlier = of(slurmJob).filter(ticket -> ticket.job.equals(job));
         SlurmJob.Times times = slurmJob.times();
+        boolean hasOneNode = slurmJob.demands().nodeCount() <= 1;
         Terms terms = new Terms(
                 earlier.map(ticket -> ticket.terms.limitMinutes).orElse(times.limitMinutes()),
                 earlier.map(ticket -> ticket.terms.minMinutes).orElse(times.minMinutes()),
                 slurmJob.nice(),
-                slurmJob.isRequeueable());
+                slurmJob.isRequeueable(),
+                hasOneNode ? 0 : slurmJob.demands().nodeCount(),
+                hasOneNode ? 0 : slurmJob.demands().perNode().processors());
         return new Ticket(
                 job,
                 state,
@@ -120,7 +132,9 @@ record Ticket(
                         number.applyAsLong("limit"),
                         number.applyAsLong("min"),
                         (int) number.applyAsLong("nice"),
-                        number.applyAsLong("norequeue") == 0),
+                        number.applyAsLong("norequeue") == 0,
+                        (int) number.applyAsLong("nodes"),
+                        (int) number.applyAsLong("share")),
                 Stream.of(Flag.values())
                         .filter(flag -> number.applyAsLong(nameOf(flag)) != 0)
                         .collect(Collectors.toSet()),
@@ -147,6 +161,8 @@ record Ticket(
         add.accept("min", terms.minMinutes);
         add.accept("nice", terms.nice);
         add.accept("norequeue", terms.isRequeueable ? 0 : 1);
+        add.accept("nodes", terms.nodes);
+        add.accept("share", terms.share);
         flags.stream().sorted().forEach(flag -> add.accept(nameOf(flag), 1));
         add.accept("left", leftSeconds);
         add.accept("more", moreSeconds);

@@ -28,11 +28,23 @@ final class TicketSettings {
                 : List.of("TimeLimit=" + minutes, "TimeMin=" + minutes);
     }
 
+    /**
+     * Returns the settings that give each part of a job that waits a node like its last one. They stay for the job's
+     * life.
+     */
+    static List<String> shares(Ticket ticket) {
+        Ticket.Terms terms = ticket.terms();
+        return terms.nodes() == 0
+                ? List.of()
+                : List.of("NumNodes=" + terms.nodes() + "-" + terms.nodes(), "MinCPUsNode=" + terms.share());
+    }
+
     /** Returns the settings that let a stored job start anywhere. Slurm takes no priority for a job that is held. */
     static List<String> queued(SlurmJob job, Ticket ticket) {
         List<String> settings = new ArrayList<>(
                 List.of(comment(job, ticket.with(Ticket.State.QUEUED)), "ReqNodeList=", "StartTime=now"));
         settings.addAll(limit(job, ticket.resumed().leftSeconds()));
+        settings.addAll(shares(ticket));
         if (ticket.goesFirst()) {
             settings.add("Priority=" + Placeholder.TOP_PRIORITY);
         }
@@ -43,6 +55,7 @@ final class TicketSettings {
     static List<String> held(SlurmJob job, Ticket ticket) {
         List<String> settings = new ArrayList<>(List.of(comment(job, ticket), "ReqNodeList=", "StartTime=now"));
         settings.addAll(limit(job, ticket.resumed().leftSeconds()));
+        settings.addAll(shares(ticket));
         return settings;
     }
 
@@ -53,7 +66,11 @@ final class TicketSettings {
      */
     static List<String> settled(SlurmJob job, Ticket ticket, long endMillis, long nowMillis) {
         Ticket.Terms terms = ticket.terms();
-        boolean isNeeded = ticket.grantedSeconds() > 0
+        // Further parts resume after this.
+        Set<Ticket.Flag> flags =
+                terms.nodes() > 0 && ticket.flags().contains(Ticket.Flag.FORCE) ? Set.of(Ticket.Flag.FORCE) : Set.of();
+        boolean isNeeded = !flags.isEmpty()
+                || ticket.grantedSeconds() > 0
                 || terms.limitMinutes() != job.times().limitMinutes()
                 || terms.minMinutes() != job.times().minMinutes();
         Ticket rest = new Ticket(
@@ -61,7 +78,7 @@ final class TicketSettings {
                 Ticket.State.RUNNING,
                 0,
                 new Ticket.Terms(terms.limitMinutes(), terms.minMinutes(), 0, true),
-                Set.of(),
+                flags,
                 0,
                 0,
                 ticket.grantedSeconds());

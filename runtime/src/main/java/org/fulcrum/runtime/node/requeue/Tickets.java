@@ -2,6 +2,8 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -24,6 +26,7 @@ final class Tickets {
             SlurmController.update(job, "ReservationName=");
         }
         if (!staysHeld) {
+            awaitNextSecond();
             SlurmController.setHeld(job, false);
         }
         SlurmController.change(
@@ -69,5 +72,13 @@ final class Tickets {
                         .filter(ticket -> !ticket.isOpen() && (job.isPending() || job.isRunning()))
                         .map(ticket -> TicketSettings.restarted(job, ticket))
                         .orElse(List.of()));
+    }
+
+    /** A node refuses a job that starts in the second of its requeue, as if its credential were the revoked one. */
+    static void awaitNextSecond() {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+        while (deadline - System.nanoTime() > 0) {
+            LockSupport.parkNanos(deadline - System.nanoTime());
+        }
     }
 }

@@ -82,6 +82,7 @@ class ConfigFileTest {
                 "checkpoint.key=/etc/c",
                 "slurm.follow=reboot,drain",
                 "slurm.total.time=7-00:00",
+                "slurm.movable=long, mpi",
                 "reboot.command=systemctl reboot",
                 "reboot.check=nhc -t 9",
                 "reboot.timeout=5m",
@@ -128,7 +129,7 @@ class ConfigFileTest {
                         false,
                         Optional.of(Path.of("/shared/c")),
                         Optional.of(Path.of("/etc/c")),
-                        new SlurmRules(true, true, Duration.ofDays(7)),
+                        new SlurmRules(true, true, Duration.ofDays(7), Set.of("long", "mpi")),
                         new NodeConfig.RebootRules("systemctl reboot", "nhc -t 9", Duration.ofMinutes(5))),
                 config);
     }

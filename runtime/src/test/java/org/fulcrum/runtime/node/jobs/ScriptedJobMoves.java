@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveCost;
@@ -127,6 +128,13 @@ public final class ScriptedJobMoves implements JobMoves {
     @Override
     public PartLauncher parts() {
         return new PartLauncher() {
+            @Override
+            public List<String> startScript(
+                    Job job, List<String> nodes, JobOwner owner, Function<Job, List<String>> variables)
+                    throws IOException {
+                throw new IOException("this node has no job networks");
+            }
+
             @Override
             public JobTicket prepare(Job job, List<String> nodes, JobOwner owner) throws IOException {
                 throw new IOException("this node has no job networks");

@@ -92,8 +92,7 @@ class HomeNodeRequestsTest {
                 clusterState,
                 nodeDrain,
                 new DrainPreview(inputs, engine, unusedMoves),
-                new JobAdmission(
-                        "n1", () -> JobRules.DEFAULT, (owner, callerNode) -> new JobTicket("127.0.0.1", 7801, "")),
+                new JobAdmission("n1", () -> JobRules.DEFAULT, (_, _, _) -> new JobTicket("127.0.0.1", 7801, "")),
                 new ForbiddenNodes(
                         engine,
                         new JobConnections("n1", directory),

@@ -59,8 +59,8 @@ class HandoverRulesTest {
     void jobAtItsTimeLimitStays() {
         SlurmJob job =
                 SlurmJob.of(Map.of("State", "RUNNING", "BatchFlag", "1", "TimeLimit", "1:00", "EndTime", "1000"));
-        assertEquals(Optional.empty(), RequeueCheck.obstacle(job, 999_000));
-        assertEquals(Optional.of("has reached its time limit"), RequeueCheck.obstacle(job, 1_000_000));
+        assertEquals(Optional.empty(), RequeueCheck.obstacle(job, 0, 999_000));
+        assertEquals(Optional.of("has reached its time limit"), RequeueCheck.obstacle(job, 0, 1_000_000));
     }
 
     @ParameterizedTest

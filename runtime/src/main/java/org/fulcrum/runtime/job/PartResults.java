@@ -1,28 +1,30 @@
-package org.fulcrum.runtime.node.requests;
+package org.fulcrum.runtime.job;
 
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 
-/** Gives one order to all parts of a job, and joins their results. */
-final class PartOrders {
-    private PartOrders() {}
+/** Joins the results of one order for all parts of a job. */
+public final class PartResults {
+    private PartResults() {}
 
     /** Returns one result for moves that run at the same time. The first failure counts, and else the sum. */
-    static CompletableFuture<MoveResult> together(List<CompletableFuture<MoveResult>> moves) {
+    public static CompletableFuture<MoveResult> together(List<CompletableFuture<MoveResult>> moves) {
         return CompletableFuture.allOf(moves.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> moves.stream()
                         .map(CompletableFuture::join)
-                        .reduce(PartOrders::sum)
+                        .reduce(PartResults::sum)
                         .orElseThrow());
     }
 
-    private static MoveResult sum(MoveResult first, MoveResult second) {
+    /** Returns one result for two moves. */
+    public static MoveResult sum(MoveResult first, MoveResult second) {
         if (!(first instanceof MoveResult.Moved a) || !(second instanceof MoveResult.Moved b)) {
             return first.succeeded() ? second : first;
         }
@@ -39,11 +41,11 @@ final class PartOrders {
     }
 
     private static String names(String some, String next) {
-        return List.of(some.split(",")).contains(next) ? some : some + "," + next;
+        return Stream.of((some + "," + next).split(",")).distinct().collect(Collectors.joining(","));
     }
 
     /** Returns one verdict for the parts with these names. */
-    static Verdict sum(SequencedMap<String, Verdict> byPart) {
+    public static Verdict sum(SequencedMap<String, Verdict> byPart) {
         return Verdict.of(
                 byPart.entrySet().stream()
                         .flatMap(part -> part.getValue().reasons().stream()

@@ -1,0 +1,20 @@
+/* Asks the node about a job that has started in another process than this one. */
+#ifndef FULCRUM_JOB_STATE_H
+#define FULCRUM_JOB_STATE_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+/* BatchProxy.java finds the proxy or the holder of a job by this variable. The node reads the variables of the last execve(2). */
+#define AWAITED_JOB "FULCRUM_AWAITED_JOB"
+
+struct job_state {
+	pid_t pid; /* the first process, if it runs on this node */
+	bool is_moving, has_ended, has_network;
+	int exit_status;
+};
+
+/* All fields are 0 if the node does not answer. If the job is stored, the question lets the node resume it. */
+struct job_state job_state_ask(const char *id);
+
+#endif

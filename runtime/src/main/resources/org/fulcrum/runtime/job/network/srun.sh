@@ -1,0 +1,65 @@
+#!/bin/sh
+# The srun of a job with a job network (docs/engineers/parts.md). Its first call starts a Slurm of the job's own, whose
+# daemons move with the parts. InnerSlurm.java defines the variables.
+
+tools=${FULCRUM_PART_TOOLS:?srun needs this variable of the job}
+directory=${FULCRUM_SLURM_DIRECTORY:?srun needs this variable of the job}
+
+fail() {
+  echo "srun: cannot start the Slurm of this job network: $*" >&2
+  exit 1
+}
+
+# The job's variables would change what these programs do.
+inner() {
+  env -i PATH="$FULCRUM_SLURM_PATH:/usr/bin:/bin" ${LD_LIBRARY_PATH:+"LD_LIBRARY_PATH=$LD_LIBRARY_PATH"} \
+    SLURM_CONF="$directory/slurm.conf" "$@" </dev/null >>"$directory/log" 2>&1 9>&-
+}
+
+enter_directory() {
+  mkdir -m 700 "$directory" 2>/dev/null
+  [ -O "$directory" ] && [ ! -L "$directory" ] && cd "$directory" || fail "cannot create $directory"
+  exec 9>lock
+  flock 9
+}
+
+start_node() { # NAME
+  [ ! -e slurm.conf ] || return 0
+  mkdir -p spool state
+  printf '%s\n' "$FULCRUM_SLURM_GROUPS" >cgroup.conf
+  printf '%s\n' "$FULCRUM_SLURM_SETTINGS" >slurm.conf
+  stepd=$(PATH=$FULCRUM_SLURM_PATH command -v slurmstepd)
+  inner setsid -f slurmd -D -N "$1" ${stepd:+-d "$stepd"}
+}
+
+start_cluster() {
+  [ ! -e ready ] || return 0
+  [ ! -e slurm.conf ] || fail "$(tail -n 3 log)"
+  start_node "${FULCRUM_SLURM_NODES%% *}"
+  inner setsid -f slurmctld -D -c
+  for node in $FULCRUM_SLURM_NODES; do
+    [ "$node" = "${FULCRUM_SLURM_NODES%% *}" ] ||
+      "$tools/bin/ssh" -n "$node" "$tools/bin/srun" --fulcrum-node "$node" 9>&- &
+  done
+  wait
+  tries=0
+  until inner sinfo; do
+    [ $((tries += 1)) -lt 10 ] || fail "$(tail -n 3 log)"
+  done
+  inner salloc --no-shell --exclusive --immediate=100 --nodes "$(echo "$FULCRUM_SLURM_NODES" | wc -w)" \
+    --job-name "${SLURM_JOB_NAME:-job}" || fail "$(tail -n 3 log)"
+  : >ready
+}
+
+case ${1-} in
+--fulcrum-node) enter_directory && start_node "$2" && exit ;;
+--fulcrum-cluster) enter_directory && start_cluster && exit ;;
+-V | --version | -h | --help | --usage) ;;
+*)
+  [ -e "$directory/ready" ] ||
+    "$tools/bin/ssh" -n "${FULCRUM_SLURM_NODES%% *}" "$tools/bin/srun" --fulcrum-cluster || exit 1
+  export SLURM_CONF="$directory/slurm.conf"
+  unset SLURM_WORKING_CLUSTER SLURM_STEPMGR SLURM_CONF_SERVER
+  ;;
+esac
+exec "$tools/real/bin/srun" "$@"
