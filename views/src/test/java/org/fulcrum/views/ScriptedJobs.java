@@ -76,6 +76,26 @@ public final class ScriptedJobs implements Jobs {
                 List.of());
     }
 
+    /** Returns a job as a part of the job j-1, whose parts are n1 and n2. The id of the second part is j-1p1. */
+    public static JobSnapshot part(JobSnapshot job, String slurmId) {
+        List<JobSnapshot.Part> all = List.of(new JobSnapshot.Part("n1", "j-1"), new JobSnapshot.Part("n2", "j-1p1"));
+        return new JobSnapshot(
+                job.key(),
+                job.name(),
+                job.state(),
+                job.user(),
+                job.command(),
+                job.members(),
+                job.started(),
+                job.end(),
+                job.obstacle(),
+                job.warnings(),
+                job.image(),
+                slurmId,
+                job.waiting(),
+                Optional.of(new JobSnapshot.Parts("j-1", job.key().id().equals("j-1") ? all : all.subList(1, 2))));
+    }
+
     /** Returns a stored job of the user ada, as a node reports it. */
     public static JobSnapshot stored(String id, String node, Instant since) {
         return new JobSnapshot(

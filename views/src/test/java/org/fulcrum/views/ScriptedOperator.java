@@ -118,7 +118,7 @@ public final class ScriptedOperator implements Operator {
 
     @Override
     public Archive archive() {
-        throw new UnsupportedOperationException("archive");
+        return new ScriptedArchive();
     }
 
     /** The nodes whose death the user has dismissed. These requests are never answered. */

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.api;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The outcome of a move. A failed move is also reported as a value, not as an exception. */
 public sealed interface MoveResult {
@@ -74,5 +75,26 @@ public sealed interface MoveResult {
     /** Returns whether the process runs at the target. */
     default boolean succeeded() {
         return this instanceof Moved;
+    }
+
+    /** Returns one result for this move and a simultaneous move. The first failure counts, and else the sum. */
+    default MoveResult plus(MoveResult other) {
+        if (!(this instanceof Moved a) || !(other instanceof Moved b)) {
+            return succeeded() ? other : this;
+        }
+        return new Moved(
+                new MoveCost(
+                        names(a.cost().from(), b.cost().from()),
+                        names(a.cost().to(), b.cost().to()),
+                        a.cost().bytes() + b.cost().bytes(),
+                        Math.max(a.cost().totalMillis(), b.cost().totalMillis()),
+                        Math.max(a.cost().frozenMillis(), b.cost().frozenMillis())),
+                Stream.concat(a.warnings().stream(), b.warnings().stream())
+                        .distinct()
+                        .toList());
+    }
+
+    private static String names(String some, String next) {
+        return Stream.of((some + "," + next).split(",")).distinct().collect(Collectors.joining(","));
     }
 }

@@ -58,6 +58,8 @@ public final class JobPage extends ModalLayer {
     private final Label noMoves = Controls.label("placeholder-text");
     private final SteadyTable<MemberRow> members = new SteadyTable<>("job-processes", _ -> RowMark.NONE);
     private final SteadyTable<ClusterEvent> moves = new SteadyTable<>("job-moves", EventText::mark);
+    private final PartTable parts = new PartTable(this::showPart);
+    private final Label membersTitle = Controls.label("section-title");
     private final Label refusal = Controls.label("caption");
     private final Button newHome;
     private final SignalMenu signal;
@@ -117,7 +119,7 @@ public final class JobPage extends ModalLayer {
                 "Of",
                 80,
                 event -> isOfWholeJob(event)
-                        ? "the job"
+                        ? (shown.filter(JobEntry::hasParts).isPresent() ? "the part" : "the job")
                         : event.process().map(Object::toString).orElse(""));
         moves.addWideColumn("Move", 260, event -> NodeWords.of(event.detailWithWarnings()));
         moves.addColumn("Asked by", 110, event -> PlainText.of(event.askedBy()));
@@ -142,7 +144,8 @@ public final class JobPage extends ModalLayer {
                         facts,
                         obstacle,
                         warnings,
-                        Controls.label("section-title", "Processes"),
+                        parts,
+                        membersTitle,
                         members,
                         Controls.label("section-title", "Moves"),
                         moves,
@@ -158,6 +161,16 @@ public final class JobPage extends ModalLayer {
                 layOut();
             }
             open(page, close::requestFocus);
+            render();
+        }
+    }
+
+    private void showPart(String id) {
+        Optional<JobEntry> part =
+                Optional.ofNullable(cluster).flatMap(latest -> latest.jobs().job(id));
+        if (part.isPresent() && shown.filter(job -> job.id().equals(id)).isEmpty()) {
+            shown = part;
+            keys.clear();
             render();
         }
     }
@@ -181,17 +194,20 @@ public final class JobPage extends ModalLayer {
         Optional<String> cause = cluster.access().refusalForProgramsOf(report.user());
         boolean isListed = cluster.jobs().job(job.id()).isPresent();
         title.setText(job.name());
+        parts.show(job);
+        membersTitle.setText(job.hasParts() ? "Processes of part " + job.partName() : "Processes");
+        newHome.setText(job.hasParts() ? "New home for part " + job.partName() + "…" : "New home…");
         Optional<Activity> move = cluster.snapshot().activities().stream()
                 .filter(any -> any.result().isEmpty()
                         && (any.job().equals(Optional.of(job.id()))
                                 || any.process().equals(job.total().key())))
                 .findFirst();
-        state.setText(
-                move.map(MoveProgress::withTarget).orElse(isListed ? job.state() : "no node reports this job now"));
+        state.setText(move.map(MoveProgress::withTarget)
+                .orElse(isListed ? cluster.jobs().whole(job).wholeState() : "no node reports this job now"));
         facts.setText("Job %s of %s, %s. Started %s%s.\n%s"
                 .formatted(
-                        job.id(),
-                        PlainText.of(report.user()),
+                        job.wholeId(),
+                        PlainText.of(report.user()) + (job.hasParts() ? ", part " + job.partName() : ""),
                         report.image()
                                 .map(image -> "stored since " + Formats.time(image.since(), zone)
                                         + (image.automatic() ? " until a node has room" : ""))

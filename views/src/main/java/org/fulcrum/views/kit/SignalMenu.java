@@ -9,6 +9,7 @@ import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.WholeJobOrders;
 
 /** A button with a menu of the signals that people send to jobs. */
 public final class SignalMenu extends MenuButton {
@@ -28,17 +29,17 @@ public final class SignalMenu extends MenuButton {
             this.effect = effect;
         }
 
-        /** Sends this signal to a job, and shows a notice with the result. */
+        /** Sends this signal to all parts of a job, and shows a notice with the result. */
         public void send(JobEntry job, Jobs jobs, Notice.Board notices, Executor fxThread) {
             Answer.deliver(
-                    jobs.signal(job.job().key(), number),
+                    new WholeJobOrders(job, jobs).signal(number),
                     fxThread,
                     count -> notices.show(Notice.of(
                             Notice.Tone.NEUTRAL,
                             "Sent " + this + " to " + Formats.quantity(count, "process", "processes") + " of "
-                                    + job.shortName() + ".")),
+                                    + job.wholeName() + ".")),
                     why -> notices.show(
-                            Notice.of(Notice.Tone.WARNING, this + " was not sent to " + job.shortName() + ": " + why)));
+                            Notice.of(Notice.Tone.WARNING, this + " was not sent to " + job.wholeName() + ": " + why)));
         }
     }
 

@@ -92,7 +92,7 @@ final class JobMenu extends MapMenu<JobChip> {
         List<MenuItem> items = new ArrayList<>(List.of(
                 item(
                         "job-move",
-                        "Give it a new home…",
+                        job.hasParts() ? "Give this part a new home…" : "Give it a new home…",
                         KeyCode.M,
                         () -> commands.jobs().chooseHome(id)),
                 item(
@@ -109,7 +109,11 @@ final class JobMenu extends MapMenu<JobChip> {
                                         .map(ProcessSnapshot::key)
                                         .toList()))));
         if (model.shown().filter(cluster -> cluster.jobs().canStore()).isPresent()) {
-            items.add(item("job-store", "Hibernate", KeyCode.S, () -> moves.moveJob(id, JobCommands.STORAGE)));
+            items.add(item(
+                    "job-store",
+                    job.hasParts() ? "Hibernate all parts" : "Hibernate",
+                    KeyCode.S,
+                    () -> moves.moveJob(id, JobCommands.STORAGE)));
         }
         return items;
     }

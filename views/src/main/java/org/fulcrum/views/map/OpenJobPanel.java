@@ -40,6 +40,7 @@ final class OpenJobPanel extends VBox {
     private final Map<ProcessKey, ProcessChip> chips = new HashMap<>();
     private final Label title = Controls.label("section-title");
     private final Label facts = Controls.paragraph("open-job-facts", "caption");
+    private final Label parts = Controls.paragraph("open-job-parts", "caption");
     private final VBox list = new VBox(CHIP_GAP);
     private final ScrollPane scroll = new ScrollPane(list);
     private final Hyperlink page = new Hyperlink();
@@ -52,7 +53,7 @@ final class OpenJobPanel extends VBox {
         getStyleClass().add("open-job");
         setVisible(false);
         setMinHeight(USE_PREF_SIZE);
-        Controls.collapseWhenHidden(this);
+        Controls.collapseWhenHidden(this, parts);
         Button close = Controls.iconButton("open-job-close", new FontIcon(Feather.X), "Close the job");
         close.setOnAction(event -> model.openJob().ifPresent(job -> model.toggleJob(job.id())));
         page.setId("open-job-page");
@@ -61,7 +62,7 @@ final class OpenJobPanel extends VBox {
         scroll.setHbarPolicy(ScrollPane.ScrollBarPolicy.NEVER);
         scroll.setFocusTraversable(false);
         list.setOnMousePressed(MouseEvent::consume); // otherwise the scroll pane takes the focus from the chip
-        getChildren().addAll(Controls.row(title, Controls.space(), close), facts, scroll, page);
+        getChildren().addAll(Controls.row(title, Controls.space(), close), facts, parts, scroll, page);
     }
 
     void render() {
@@ -79,7 +80,9 @@ final class OpenJobPanel extends VBox {
         JobIndex jobs = model.shown().orElseThrow().jobs();
         int unlisted =
                 job.job().members().size() - Math.min(MAX_CHIPS, job.processes().size());
-        title.setText(job.name());
+        title.setText(job.nameWithPart());
+        parts.setText(job.describeParts());
+        parts.setVisible(job.hasParts());
         facts.setText("%s, home %s, %s%s"
                 .formatted(
                         PlainText.of(job.job().user()),

@@ -165,7 +165,7 @@ final class Attention {
                 .filter(Attention::isSilent)
                 .forEach(site ->
                         all.put(idOf(Kind.SITE, site.name()), () -> silent(site).needing(access.refusalForPolicy())));
-        long overdue = cluster.jobs().all().stream()
+        long overdue = cluster.jobs().stored().stream()
                 .flatMap(job -> job.job().image().stream())
                 .filter(image -> image.since()
                         .plus(Jobs.OVERDUE_AGE)

@@ -35,11 +35,13 @@ final class ActionBar extends HBox {
     private final MenuButton kind = new MenuButton("Class");
     private final CheckBox never = new CheckBox("Never automatically");
     private boolean noneAutomatic;
+    private final JobCommands jobs;
     private Access access = Access.UNKNOWN;
 
     ActionBar(SteadyTable<ProgramEntry> table, ProgramCommands commands, JobCommands jobs, TermsController terms) {
         super(8);
         this.table = table;
+        this.jobs = jobs;
         setAlignment(Pos.CENTER_RIGHT);
         add(choose, "programs-move", "Choose a node for the selected programs (M)");
         add(best, "programs-best", "Move each selected program to its best node (B)");
@@ -107,8 +109,18 @@ final class ActionBar extends HBox {
                 : Optional.empty();
     }
 
+    /** Parts move one by one. So a job with parts opens its page, where the user chooses a part. */
     private void withJobOr(Consumer<String> ofJob, Consumer<List<ProcessKey>> ofPrograms) {
-        onlyJob().ifPresentOrElse(job -> ofJob.accept(job.id()), () -> withSelected(ofPrograms));
+        onlyJob()
+                .ifPresentOrElse(
+                        job -> {
+                            if (job.hasParts()) {
+                                jobs.showJob(job.id());
+                            } else {
+                                ofJob.accept(job.id());
+                            }
+                        },
+                        () -> withSelected(ofPrograms));
     }
 
     /** Returns the selected programs. A job stands for its processes. */
@@ -151,7 +163,9 @@ final class ActionBar extends HBox {
             automatic += program.terms().automatic() ? 1 : 0;
         }
         setDisable(movable == 0);
-        choose.setText(onlyJob().isPresent() ? "New home…" : "Move to…");
+        choose.setText(
+                onlyJob().map(job -> job.hasParts() ? "Parts…" : "New home…").orElse("Move to…"));
+        best.setDisable(onlyJob().filter(JobEntry::hasParts).isPresent());
         home.setDisable(away == 0);
         noneAutomatic = movable > 0 && automatic == 0;
         never.setSelected(noneAutomatic);

@@ -109,7 +109,7 @@ final class DiagnosisPanel extends ScrollPane {
         obstacle.setVisible(!entry.obstacle(cluster).isEmpty());
         if (entry.job().isPresent()) {
             JobEntry whole = entry.job().get();
-            if (whole.job().members().size() == 1 && whole.isGroup()) {
+            if (whole.wholeMemberCount() == 1 && !whole.processes().isEmpty()) {
                 show(cluster, ProgramEntry.of(whole.processes().getFirst(), cluster));
                 name.setText(entry.name());
             } else {
@@ -158,7 +158,7 @@ final class DiagnosisPanel extends ScrollPane {
                 : String.format(
                         Locale.ROOT,
                         "Its %s want %.2f processors, and get %.2f. Select a process to see what it waits for.",
-                        Formats.quantity(job.job().members().size(), "process", "processes"),
+                        Formats.quantity(job.wholeMemberCount(), "process", "processes"),
                         job.total().demand(),
                         job.total().cpuPercent() / 100);
     }

@@ -35,13 +35,15 @@ record JobTree(Set<String> openJobs, boolean showsEnded) {
 
     /** Returns the job below which a program belongs. */
     static Optional<JobEntry> parentOf(ProgramEntry program, JobIndex jobs) {
-        return program.running() == null || program.job().isPresent() ? Optional.empty() : jobs.groupOf(program.key());
+        return program.running() == null || program.job().isPresent()
+                ? Optional.empty()
+                : jobs.groupOf(program.key()).map(jobs::whole);
     }
 
     /** Returns the rows, in no order. If the filter accepts only some processes of a job, the job shows these. */
     List<ProgramEntry> select(List<ProgramEntry> programs, JobIndex jobs, Predicate<ProgramEntry> filter) {
         Map<String, ProgramEntry> matching = new HashMap<>();
-        jobs.all().stream()
+        jobs.wholeJobs().stream()
                 .filter(job -> job.hasEnded() ? showsEnded : job.isGroup() || job.isStored())
                 .map(ProgramEntry::of)
                 .filter(filter)

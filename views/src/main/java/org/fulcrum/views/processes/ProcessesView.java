@@ -159,7 +159,7 @@ public final class ProcessesView extends VBox implements Screen {
         filter.clear();
         toReveal = program;
         tree = Optional.ofNullable(cluster)
-                .flatMap(latest -> latest.jobs().groupOf(program))
+                .flatMap(latest -> latest.jobs().groupOf(program).map(latest.jobs()::whole))
                 .map(job -> tree.with(job.id(), true))
                 .orElse(tree);
         choiceChanged();

@@ -96,8 +96,7 @@ final class ProgramColumns {
             int next = table.rows().positionOf(row.rowKey()) + 1;
             boolean isOpen =
                     next < rows.size() && JobTree.parentOf(rows.get(next), jobs).isPresent();
-            return (isOpen ? "▾ " : "▸ ") + row.name() + "  ("
-                    + row.job().get().job().members().size() + ")";
+            return (isOpen ? "▾ " : "▸ ") + row.name() + "  (" + row.job().get().wholeMemberCount() + ")";
         }
         int rank = jobs.rank(row.key());
         return (JobTree.parentOf(row, jobs).isPresent() ? "      " : "")

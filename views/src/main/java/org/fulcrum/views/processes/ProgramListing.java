@@ -52,7 +52,7 @@ record ProgramListing(
         Map<Object, ProgramEntry> candidates = new LinkedHashMap<>();
         tree.select(all, cluster.jobs(), filter).forEach(row -> candidates.put(row.rowKey(), row));
         if (held) {
-            Stream.concat(all.stream(), cluster.jobs().all().stream().map(ProgramEntry::of))
+            Stream.concat(all.stream(), cluster.jobs().wholeJobs().stream().map(ProgramEntry::of))
                     .filter(row -> previous.positionOf(row.rowKey()) >= 0)
                     .forEach(row -> candidates.put(row.rowKey(), row));
         }
@@ -69,7 +69,7 @@ record ProgramListing(
         return new ProgramListing(
                 new IndexedRows<>(rows, ProgramEntry::rowKey),
                 (int) all.stream().filter(filter).count(),
-                (int) cluster.jobs().all().stream()
+                (int) cluster.jobs().wholeJobs().stream()
                         .filter(job -> !job.hasEnded())
                         .count(),
                 all.size(),

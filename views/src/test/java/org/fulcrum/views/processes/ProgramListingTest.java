@@ -105,4 +105,23 @@ class ProgramListingTest {
         assertEquals("[j-1, n1:7, n1:9, n1:8]", rows.apply(JobTree.CLOSED.with("j-1", true), ""));
         assertEquals("[j-1, n1:9]", rows.apply(JobTree.CLOSED, "n2"));
     }
+
+    @Test
+    void partsOfAJobShareOneRow() {
+        ProcessSnapshot first = Samples.process("n1", 7, "n1");
+        ProcessSnapshot second = Samples.process("n2", 9, "n2");
+        SnapshotIndex cluster = ScriptedJobs.index(
+                Samples.cluster(first, second),
+                "admin",
+                ScriptedJobs.part(ScriptedJobs.job("j-1", first), ""),
+                ScriptedJobs.part(ScriptedJobs.job("j-1p1", second), ""));
+
+        listing = ProgramListing.of(
+                cluster, JobTree.CLOSED.with("j-1", true), new ProcessFilter(""), BY_NODE, listing.rows(), false);
+
+        assertEquals(
+                List.of("j-1", first.key(), second.key()),
+                listing.rows().list().stream().map(ProgramEntry::rowKey).toList());
+        assertEquals("2 programs, 1 job", listing.summary());
+    }
 }

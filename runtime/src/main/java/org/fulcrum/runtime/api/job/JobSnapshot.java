@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param image empty unless the job is in the checkpoint directory
  * @param slurmId empty if the job is no job of Slurm
  * @param waiting empty unless the job waits for Slurm while it has processes
+ * @param parts empty unless this is one of several parts of a job; empty from a node that reports no parts
  */
 public record JobSnapshot(
         JobKey key,
@@ -32,7 +33,25 @@ public record JobSnapshot(
         List<String> warnings,
         Optional<Image> image,
         String slurmId,
-        Optional<JobWait> waiting) {
+        Optional<JobWait> waiting,
+        Optional<Parts> parts) {
+
+    /**
+     * The parts of a job with a job network, as one part knows them.
+     *
+     * @param wholeId the id of the whole job, which is also the id of its first part
+     * @param known all parts in their order, if the first part reports; otherwise only the reporting part
+     */
+    public record Parts(String wholeId, List<Part> known) {
+        /** Copies the list. */
+        public Parts {
+            known = List.copyOf(known);
+        }
+    }
+
+    /** One part of a job. {@code name} is its first node, and {@code id} names the part in an order. */
+    public record Part(String name, String id) {}
+
     /**
      * A process of a job.
      *
@@ -55,6 +74,39 @@ public record JobSnapshot(
         image = Objects.requireNonNullElse(image, Optional.empty());
         slurmId = Objects.requireNonNullElse(slurmId, "");
         waiting = Objects.requireNonNullElse(waiting, Optional.empty());
+        parts = Objects.requireNonNullElse(parts, Optional.empty());
+    }
+
+    /** Creates a job without parts. */
+    public JobSnapshot(
+            JobKey key,
+            String name,
+            String state,
+            String user,
+            String command,
+            List<Member> members,
+            Instant started,
+            Optional<End> end,
+            String obstacle,
+            List<String> warnings,
+            Optional<Image> image,
+            String slurmId,
+            Optional<JobWait> waiting) {
+        this(
+                key,
+                name,
+                state,
+                user,
+                command,
+                members,
+                started,
+                end,
+                obstacle,
+                warnings,
+                image,
+                slurmId,
+                waiting,
+                Optional.empty());
     }
 
     /** Creates a job that is not stored, and is no job of Slurm. */

@@ -125,6 +125,18 @@ final class JobOverview {
                 listing.registry()
                         .entry(row.id())
                         .filter(JobEntry::isRunning)
-                        .flatMap(entry -> transports.apply(entry.job()).waitOf(entry.job())));
+                        .flatMap(entry -> transports.apply(entry.job()).waitOf(entry.job())),
+                parts(row));
+    }
+
+    /** A job with a job network on only one node is shown like any other job. */
+    private static Optional<JobSnapshot.Parts> parts(JobRow row) {
+        String wholeId = Job.wholeId(row.id());
+        return Optional.of(new JobSnapshot.Parts(
+                        wholeId,
+                        row.parts().stream()
+                                .map(part -> new JobSnapshot.Part(part.name(), part.id()))
+                                .toList()))
+                .filter(_ -> row.parts().size() > (wholeId.equals(row.id()) ? 1 : 0));
     }
 }

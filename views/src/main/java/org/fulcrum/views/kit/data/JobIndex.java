@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -24,13 +25,14 @@ import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 public final class JobIndex {
     private record Membership(JobEntry job, int rank) {}
 
-    private static final Pattern JOB_IN_TEXT = Pattern.compile("\\bjob (j-[a-z0-9]+)");
+    private static final Pattern JOB_IN_TEXT = Pattern.compile("\\bjob (j-[a-z0-9]+)(?:/([\\w.-]*\\w))?");
 
     private final Map<String, HomeJobs> reports;
     private final Map<String, JobSnapshot> former;
     private final List<JobEntry> stored;
     private final boolean canStore;
     private final Map<String, JobEntry> byId = new LinkedHashMap<>();
+    private final Map<String, JobEntry> byWholeId = new LinkedHashMap<>();
     private final Map<ProcessKey, Membership> byProcess = new HashMap<>();
     private final Map<String, List<JobEntry>> groupsByHome = new HashMap<>();
 
@@ -43,7 +45,9 @@ public final class JobIndex {
                 .filter(_ -> !isDown.test(home))
                 .forEach(job ->
                         byId.merge(job.key().id(), JobEntry.of(job, snapshot), (a, b) -> rank(b) > rank(a) ? b : a)));
+        linkParts();
         for (JobEntry job : byId.values()) {
+            byWholeId.computeIfAbsent(job.wholeId(), _ -> job.hasParts() ? job.whole(snapshot) : job);
             job.job()
                     .members()
                     .forEach(member -> byProcess.put(
@@ -52,12 +56,25 @@ public final class JobIndex {
                 groupsByHome.computeIfAbsent(job.home(), _ -> new ArrayList<>()).add(job);
             }
         }
-        stored = byId.values().stream()
-                .filter(JobEntry::isStored)
+        stored = byWholeId.values().stream()
+                .flatMap(job -> job.reportedParts().stream()
+                        .filter(JobEntry::isStored)
+                        .limit(1)
+                        .map(part -> part.withParts(job.parts())))
                 .sorted(Comparator.comparing(
                         job -> job.job().image().orElseThrow().since()))
                 .toList();
         canStore = reports.values().stream().anyMatch(report -> report.traits().canStore());
+    }
+
+    private void linkParts() {
+        for (List<JobEntry> ofOneJob : byId.values().stream()
+                .filter(JobEntry::hasParts)
+                .collect(Collectors.groupingBy(JobEntry::wholeId))
+                .values()) {
+            List<PartEntry> parts = PartEntry.of(ofOneJob);
+            ofOneJob.forEach(part -> byId.put(part.id(), part.withParts(parts)));
+        }
     }
 
     /** A report with processes is newer than a stored job, and that is newer than a report whose processes are gone. */
@@ -67,17 +84,31 @@ public final class JobIndex {
                 : report.isStored() ? 1 : 2 * report.processes().size();
     }
 
-    /** Returns the living and the stored jobs, and the latest jobs that have ended. */
+    /** Returns the living and the stored jobs, and the latest jobs that have ended. Each part has its own entry. */
     public Collection<JobEntry> all() {
         return Collections.unmodifiableCollection(byId.values());
+    }
+
+    /** Returns the same jobs as {@link #all}, with one entry for all parts of a job. */
+    public Collection<JobEntry> wholeJobs() {
+        return Collections.unmodifiableCollection(byWholeId.values());
+    }
+
+    /** Returns the entry of {@link #wholeJobs} to which a job or a part belongs. */
+    public JobEntry whole(JobEntry part) {
+        return byWholeId.getOrDefault(part.wholeId(), part);
     }
 
     public Optional<JobEntry> job(String id) {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** Returns the name of a job with its user, also while the job is between two nodes. */
+    /** Returns the name of a job or a part with its user, also while the job is between two nodes. */
     public Optional<String> shortName(String id) {
+        return job(id).map(JobEntry::shortName).or(() -> wholeName(id));
+    }
+
+    private Optional<String> wholeName(String id) {
         return job(id).map(JobEntry::job)
                 .or(() -> Optional.ofNullable(former.get(id)))
                 .map(job -> Formats.jobOf(Formats.job(job.name(), job.command()), job.user()));
@@ -87,8 +118,9 @@ public final class JobIndex {
     public String withNames(String text) {
         return JOB_IN_TEXT
                 .matcher(text)
-                .replaceAll(
-                        job -> Matcher.quoteReplacement(shortName(job.group(1)).orElse(job.group())));
+                .replaceAll(job -> Matcher.quoteReplacement(wholeName(job.group(1))
+                        .map(name -> job.group(2) == null ? name : "part " + job.group(2) + " of " + name)
+                        .orElse(job.group())));
     }
 
     /** Returns the job of a process. */
@@ -106,7 +138,7 @@ public final class JobIndex {
         return groupsByHome.getOrDefault(home, List.of());
     }
 
-    /** Returns the stored jobs, the oldest first. */
+    /** Returns the stored jobs, the oldest first. The first stored part stands for its job. */
     public List<JobEntry> stored() {
         return stored;
     }

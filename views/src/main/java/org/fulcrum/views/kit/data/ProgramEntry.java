@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -49,7 +50,7 @@ public record ProgramEntry(
         ProcessSnapshot total = job.total();
         return new ProgramEntry(
                 total.key(),
-                job.home(),
+                job.reportedParts().stream().map(JobEntry::home).distinct().collect(Collectors.joining(",")),
                 total.user(),
                 total.command(),
                 job.hasEnded() || job.isStored() ? null : total,
@@ -166,7 +167,7 @@ public record ProgramEntry(
     public String state() {
         if (job.isPresent()
                 && (running != null || job.get().hasEnded() || job.get().isStored())) {
-            return job.get().state();
+            return job.get().wholeState();
         }
         if (unreachable) {
             return "unreachable";

@@ -18,7 +18,7 @@ public final class SlurmIndex {
 
     SlurmIndex(Optional<SlurmOverview> overview, JobIndex jobs) {
         this.overview = overview;
-        jobs.all().stream()
+        jobs.wholeJobs().stream()
                 .filter(job -> overview.isPresent() && !job.job().slurmId().isEmpty())
                 .forEach(job -> managed.merge(job.job().slurmId(), job, (a, b) -> a.hasEnded() ? b : a));
     }
@@ -47,7 +47,9 @@ public final class SlurmIndex {
     /** Returns the job of Fulcrum that a job of Slurm has on a node. Slurm's answer may be older than a move. */
     public Optional<JobEntry> managed(SlurmOverview.Job job, String node) {
         return Optional.ofNullable(managed.get(job.id()))
-                .filter(entry -> job.nodeCount() == 1 || entry.home().equals(node));
+                .filter(entry -> job.nodeCount() == 1
+                        || entry.reportedParts().stream()
+                                .anyMatch(part -> part.home().equals(node)));
     }
 
     /** Returns the listed jobs of a node that Fulcrum does not manage there. */

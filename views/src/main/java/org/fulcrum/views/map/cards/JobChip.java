@@ -1,12 +1,12 @@
 package org.fulcrum.views.map.cards;
 
 import java.util.Optional;
+import javafx.css.PseudoClass;
 import javafx.scene.Node;
 import javafx.scene.control.Label;
 import org.fulcrum.runtime.api.NodeAvailability.State;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
@@ -17,10 +17,13 @@ import org.fulcrum.views.map.model.MapModel;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
-/** Chip of a job, on the card of its home or on the shelf. Shows its name, user and number of processes. */
+/** Chip of a job or a part, on the card of its home or on the shelf. Shows its name, user and number of processes. */
 public final class JobChip extends Chip {
     /** Below this width, a chip with a remaining time shows only the id, the name and the note. */
     private static final double NARROW_WIDTH = 400;
+
+    private static final PseudoClass PART = PseudoClass.getPseudoClass("part");
+    private static final PseudoClass SIBLING = PseudoClass.getPseudoClass("sibling");
 
     private final String jobId;
     private final FontIcon chevron = new FontIcon(Feather.CHEVRON_RIGHT);
@@ -70,37 +73,37 @@ public final class JobChip extends Chip {
                 : Formats.quantity(job.job().members().size(), "process", "processes") + away + ", home " + job.home();
         String wait =
                 job.job().waiting().map(known -> PlainText.of(known.text())).orElse("");
-        long bytes = job.job()
-                .image()
-                .map(JobSnapshot.Image::bytes)
-                .orElse(job.total().residentBytes());
+        long bytes = job.isStored() ? job.storedBytes() : job.total().residentBytes();
+        name = job.isStored() ? job.name() : job.nameWithPart();
         State state = State.of(model, job, showsMemory || job.isStored());
         count.setText(job.isStored() ? "" : Formats.count(job.job().members().size()));
         chevron.setIconCode(isOpen ? Feather.CHEVRON_DOWN : Feather.CHEVRON_RIGHT);
         show(
-                job.name(),
+                name,
                 wait.isEmpty() ? user + (time.isEmpty() ? away : time) : "waits for room",
                 job.total().cpuPercent(),
                 bytes,
                 state,
                 () -> String.join(
                         "\n",
-                        "job " + job.name() + " of " + user + ", " + jobId,
+                        "job " + job.name() + " of " + user + ", " + job.wholeId()
+                                + (job.hasParts() ? "\n" + job.describeParts() : ""),
                         "command: " + PlainText.of(job.job().command()),
                         place + ", " + Formats.bytes(bytes) + time + (wait.isEmpty() ? "" : "\n" + wait),
                         job.isStored()
                                 ? "Drag it onto a node to resume it."
                                 : "Click to see its processes. Drag it to give it a new home."));
-        name = job.name();
         hasTime = !time.isEmpty();
         fitToWidth();
         pseudoClassStateChanged(SELECTED, isOpen);
+        pseudoClassStateChanged(PART, job.hasParts());
+        pseudoClassStateChanged(SIBLING, !isOpen && model.isPartOfOpenJob(job));
         showDragged(model.drag()
                 .flatMap(MapModel.Drag::job)
                 .filter(dragged -> dragged.id().equals(jobId))
                 .isPresent());
-        setAccessibleText("job " + job.name() + " of " + user + ", " + place + time
-                + (wait.isEmpty() ? "" : ", " + wait) + (state.obstacle().isEmpty() ? "" : ", cannot move"));
+        setAccessibleText("job " + name + " of " + user + ", " + place + time + (wait.isEmpty() ? "" : ", " + wait)
+                + (state.obstacle().isEmpty() ? "" : ", cannot move"));
     }
 
     /** Returns the id of the job. */

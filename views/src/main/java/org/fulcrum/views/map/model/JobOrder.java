@@ -8,14 +8,14 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.WholeJobOrders;
 
 /**
- * An order for a whole job: a new home, a hibernation or a resume.
+ * An order for a job: a new home, a hibernation or a resume. A new home is for one part, the others are for all.
  *
  * @param isForced frees the job from its streams before a hibernation, and accepts changed files in a resume
  */
@@ -25,11 +25,28 @@ record JobOrder(JobEntry job, Destination to, boolean isForced) {
     }
 
     CompletableFuture<MoveResult> send(Jobs jobs) {
-        JobKey key = job.job().key();
+        WholeJobOrders whole = new WholeJobOrders(job, jobs);
         if (job.isStored()) {
-            return jobs.resume(key, job.job().slurmId().isEmpty() ? to : new Destination.Best(), isForced);
+            return whole.resume(to, isForced);
         }
-        return usesStorage() ? jobs.hibernate(key, isForced) : jobs.move(key, to);
+        return usesStorage() ? whole.hibernate(isForced) : jobs.move(job.job().key(), to);
+    }
+
+    /** Returns the parts that the order moves. */
+    List<JobEntry> parts() {
+        return usesStorage() ? job.reportedParts() : List.of(job);
+    }
+
+    /** Returns the name of what the order moves. */
+    String subject() {
+        return usesStorage() ? job.wholeName() : job.shortName();
+    }
+
+    /** Returns the target that undoes the order. Stored parts do not all return to the node of one part. */
+    Destination origin() {
+        return job.hasParts() && to.equals(JobCommands.STORAGE)
+                ? new Destination.Best()
+                : new Destination.Node(job.home());
     }
 
     /** Returns the notice about a hibernation or a resume that has succeeded. */
@@ -39,13 +56,13 @@ record JobOrder(JobEntry job, Destination to, boolean isForced) {
                 .collect(Collectors.joining());
         return Optional.of(Notice.of(
                         warnings.isEmpty() ? Notice.Tone.SUCCESS : Notice.Tone.WARNING,
-                        NodeWords.of(job.shortName() + " " + result.describe() + "." + warnings)))
+                        NodeWords.of(subject() + " " + result.describe() + "." + warnings)))
                 .filter(_ -> usesStorage() && result.succeeded());
     }
 
     /** Returns why an order for the storage has no result. A job of Slurm may still wait for its start. */
     String failure(String why) {
-        return job.shortName() + (job.isStored() ? " is still stored: " : " was not stored: ") + why;
+        return subject() + (job.isStored() ? " is still stored: " : " was not stored: ") + why;
     }
 
     String undoLabel() {

@@ -398,10 +398,14 @@ public final class MapModel {
         listener.run();
     }
 
+    /** Returns whether a job is the open job, or another part of the open job. */
+    public boolean isPartOfOpenJob(JobEntry job) {
+        return openJob().filter(open -> open.wholeId().equals(job.wholeId())).isPresent();
+    }
+
     /** Returns whether a process belongs to the open job. */
     public boolean isInOpenJob(ProcessKey key) {
-        return !openJobId.isEmpty()
-                && jobOf(key).filter(job -> job.id().equals(openJobId)).isPresent();
+        return !openJobId.isEmpty() && jobOf(key).filter(this::isPartOfOpenJob).isPresent();
     }
 
     /** Returns the name and the role of the console's user. */

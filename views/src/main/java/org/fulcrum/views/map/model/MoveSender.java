@@ -125,20 +125,19 @@ public final class MoveSender {
             JobOrder order = new JobOrder(job, to, isForced);
             Consumer<Notice> answered = notice -> {
                 inProgress.remove(id);
-                model.ordered(job, false);
+                order.parts().forEach(part -> model.ordered(part, false));
                 notices.show(notice);
             };
             inProgress.put(id, () -> cancelJob(id));
-            model.ordered(job, true);
+            order.parts().forEach(part -> model.ordered(part, true));
             Answer.deliver(
                     order.send(operator.jobs()),
                     fxThread,
                     result -> {
-                        Notice notice = order.notice(result).orElseGet(() -> notice(job.shortName(), result));
+                        Notice notice = order.notice(result).orElseGet(() -> notice(order.subject(), result));
                         if (canUndo && result.succeeded()) {
                             notice = notice.withAction(
-                                    order.undoLabel(),
-                                    history.add(() -> moveJob(id, new Destination.Node(job.home()), false, false)));
+                                    order.undoLabel(), history.add(() -> moveJob(id, order.origin(), false, false)));
                         }
                         Optional<String> remedy = order.remedy(result);
                         answered.accept(

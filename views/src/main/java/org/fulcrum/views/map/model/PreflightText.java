@@ -7,6 +7,7 @@ import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
 
 /** Texts about a preflight check. */
@@ -56,12 +57,15 @@ public final class PreflightText {
             return "";
         }
         if (node.equals(MoveCost.STORAGE)) {
-            return "The job stops computing and frees its node, until somebody resumes it.";
+            return drag.job().filter(JobEntry::hasParts).isPresent()
+                    ? "All parts of the job stop computing and free their nodes, until somebody resumes the job."
+                    : "The job stops computing and frees its node, until somebody resumes it.";
         }
         if (drag.job().isPresent()) {
             boolean usesStream =
                     verdict.reasons().stream().anyMatch(reason -> reason.code().equals(Jobs.STREAM_CODE));
-            return "The whole job gets " + node + " as its new home. "
+            return (drag.job().get().hasParts() ? "Only this part gets " : "The whole job gets ") + node
+                    + " as its new home. "
                     + drag.job().get().home()
                     + (usesStream ? " is still needed for its terminal or pipe." : " is then no longer needed for it.");
         }
