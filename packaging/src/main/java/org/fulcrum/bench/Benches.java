@@ -118,6 +118,10 @@ final class Benches {
                     "latency and bandwidth of Open MPI 5 and MPICH, compared with Open MPI 4.1",
                     nodes -> MpiKinds.measure(nodes.effort())),
             new NamedBench(
+                    "mpi-nodes",
+                    "MPI jobs with a job network: LAMMPS, messages, the move of a part, and the first srun",
+                    nodes -> MpiNodes.measure(nodes.effort())),
+            new NamedBench(
                     "slurm",
                     "start and run time of a Slurm job that never moves, compared with Slurm alone",
                     nodes -> SlurmOverhead.measure()),

@@ -99,8 +99,8 @@ final class JobBench {
                 .getAsString();
     }
 
-    /** Moves a job, and returns its pause in milliseconds. */
-    private double move(String id, String node) {
+    /** Moves a job or a part, and returns its pause in milliseconds. */
+    static double move(Lab lab, String id, String node) {
         return lab.json("n1", "migrate", "--job", id, node)
                 .getAsJsonObject()
                 .getAsJsonObject("result")
@@ -112,7 +112,7 @@ final class JobBench {
     private List<Measurement> speeds() throws IOException {
         Path unmoved = start("n2", "unmoved", 1);
         Path moved = start("n1", "moved", 1);
-        double unusedPause = move(id(moved), "n2");
+        double unusedPause = move(lab, id(moved), "n2");
         List<Measurement> rows = new ArrayList<>();
         for (Map.Entry<String, String> task : List.of(
                 Map.entry("computing", "for ((i = 0; i < 25000; i++)); do :; done"),
@@ -148,8 +148,8 @@ final class JobBench {
         double[] baseline = new double[SAMPLES];
         for (int i = 0; i < SAMPLES; i++) {
             String node = i % 2 == 0 ? "n3" : "n2";
-            values[i] = move(eight, node);
-            baseline[i] = move(one, node);
+            values[i] = move(lab, eight, node);
+            baseline[i] = move(lab, one, node);
         }
         return new double[][] {values, baseline};
     }

@@ -64,13 +64,33 @@ final class PingPong {
         Path startFile = lab.stateDirectory().resolve("begin");
         Files.deleteIfExists(startFile);
         List<String> words = new ArrayList<>(options);
-        words.addAll(List.of("-n", "2", program.toString(), "--json", "--wait", startFile.toString()));
-        words.addAll(List.of("--sizes", sizes.stream().map(String::valueOf).collect(Collectors.joining(","))));
-        words.addAll(List.of("--seconds-per-size", String.valueOf(secondsPerSize)));
+        words.addAll(List.of("-n", "2"));
+        words.addAll(command(program));
+        words.addAll(List.of("--wait", startFile.toString()));
         MpiJob job = new MpiJob(lab, mpi, TIMEOUT, program.toString(), words);
         moveRanks(job, targets);
         Files.writeString(startFile, "");
-        String output = job.end().requireSuccess();
+        return parse(job.end().requireSuccess());
+    }
+
+    /** Returns the program for Open MPI 4.1 with its arguments, for callers that start the job themselves. */
+    List<String> command() {
+        return command(lab.stateDirectory().resolve("mpi/pingpong"));
+    }
+
+    private List<String> command(Path program) {
+        String sizeList = sizes.stream().map(String::valueOf).collect(Collectors.joining(","));
+        return List.of(
+                program.toString(),
+                "--json",
+                "--sizes",
+                sizeList,
+                "--seconds-per-size",
+                String.valueOf(secondsPerSize));
+    }
+
+    /** Returns one result per message size from the output of a job. */
+    static List<JsonObject> parse(String output) {
         return JsonParser.parseString(output.substring(output.indexOf('{')))
                 .getAsJsonObject()
                 .getAsJsonArray("rows")

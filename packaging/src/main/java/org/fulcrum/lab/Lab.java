@@ -8,11 +8,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -22,6 +24,8 @@ import org.fulcrum.runtime.node.cli.CommandTree;
 public final class Lab implements AutoCloseable {
     /** Timeout for commands of the lab itself. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    private static final Path LABS = Path.of("/var/lib/fulcrum-lab");
 
     private final Path checkout = Checkout.product();
     private final String name;
@@ -229,7 +233,19 @@ public final class Lab implements AutoCloseable {
 
     /** Returns the directory with the lab's state and logs. */
     public Path stateDirectory() {
-        return Path.of("/var/lib/fulcrum-lab", name);
+        return LABS.resolve(name);
+    }
+
+    /** Returns the name of the lab that has Slurm, if there is such a lab on this machine. */
+    public static Optional<String> nameOfLabWithSlurm() throws IOException {
+        if (!Files.isDirectory(LABS)) {
+            return Optional.empty();
+        }
+        try (Stream<Path> labs = Files.list(LABS)) {
+            return labs.filter(lab -> Files.isDirectory(lab.resolve("slurm")))
+                    .map(lab -> String.valueOf(lab.getFileName()))
+                    .findFirst();
+        }
     }
 
     @Override

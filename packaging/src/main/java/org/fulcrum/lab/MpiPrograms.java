@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * Open MPI programs that check their own results. {@code exchange} sends messages in all ways that MPI offers, and
  * checks each message. {@code corners} tests other things that MPI jobs do. {@code pingpong} measures latency and
- * bandwidth.
+ * bandwidth. {@code round_trips} measures the longest wait for an answer.
  *
  * <p>{@code ep}, {@code cg} and {@code mg} compute with few, with frequent and with large messages, like the programs
  * in section 4.2 of the paper. Each program ends with status 0 only if all its results were correct. The same directory
@@ -40,6 +40,7 @@ public final class MpiPrograms {
             "traffic/worker.c",
             "traffic/worker.h",
             "pingpong.c",
+            "round_trips.c",
             "corners.c",
             "ep.c",
             "kernel.f90",
