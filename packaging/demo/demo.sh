@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Starts three nodes on this machine, real programs on the first node, and a console. Moves one program, and reboots two
-# nodes below a job. Then the cluster runs until Ctrl-C or until the terminal is closed.
+# Starts three nodes on this machine, real programs on the first node, and a console. Moves one program, reboots two
+# nodes below a job, and switches off the node with the mpirun of an MPI job. Then the cluster runs until Ctrl-C or
+# until the terminal is closed.
 set -euo pipefail
 
 repository=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
@@ -17,7 +18,8 @@ usage() {
 usage: ./fulcrum demo [--once]
 
 Starts three nodes on this machine and several programs on the first node. Opens the console and moves one program.
-Then reboots two nodes, one after the other, while a job runs on them.
+Then reboots two nodes, one after the other, while a job runs on them. Finally, an MPI job outlives the node
+with its mpirun.
 Ctrl-C ends the demo and removes the nodes.
 
   --once   end when the picture of the console is stored
@@ -163,6 +165,35 @@ reboot_two_nodes() {
   tail -n 4 "$job_directory/pool.txt"
 }
 
+# The job runs as nobody, because mpirun refuses to run as root.
+start_mpi_job() {
+  mpi_directory=$job_directory/mpi
+  chmod 755 "$job_directory"
+  install -d -o nobody "$mpi_directory"
+  mpicc -O2 -o "$mpi_directory/round_trips" "$repository/packaging/src/main/resources/org/fulcrum/lab/programs/mpi/round_trips.c"
+  on n2 setpriv --reuid=nobody --regid=nogroup --clear-groups env -C "$mpi_directory" HOME="$mpi_directory" \
+    bash -c 'for fd in {3..254}; do exec {fd}>&-; done
+    exec fulcrum run --name mpi --nodes n2,n3 -- mpirun --map-by node --bind-to none -n 2 ./round_trips 16 end >>mpi.txt 2>&1' \
+    >/dev/null 2>&1 &
+  disown
+  until_deadline 60 grep -qx ready "$mpi_directory/mpi.txt" || die "the MPI job did not start: $(cat "$mpi_directory/mpi.txt")"
+}
+
+switch_off_the_node_of_mpirun() {
+  say 'on n2: two MPI ranks that check each message:  fulcrum run --nodes n2,n3 -- mpirun …'
+  start_mpi_job
+  on n1 fulcrum jobs --name mpi
+  say 'n2 gives up its jobs, and then loses its power:  fulcrum drain n2 --jobs --nohup --wait'
+  on n1 fulcrum drain n2 --jobs --nohup --wait
+  "$lab" off n2
+  touch "$mpi_directory/end"
+  until_deadline 60 grep -q ' errors=0$' "$mpi_directory/mpi.txt" || die "the MPI job has failed: $(cat "$mpi_directory/mpi.txt")"
+  say 'n2 is off, and the MPI job ends without an error:'
+  tail -n 1 "$mpi_directory/mpi.txt"
+  "$lab" on n2
+  on n1 fulcrum undrain n2
+}
+
 # A node with a limit has its own control groups. Without them, it shows the memory and the pressure of the machine.
 start_nodes() {
   local limit=()
@@ -208,6 +239,7 @@ main() {
     say "the console has not stored its picture; see $console_log"
   fi
   reboot_two_nodes
+  switch_off_the_node_of_mpirun
   on n1 fulcrum ps
   [ "${1:-}" != --once ] || exit 0
   say "the cluster runs until Ctrl-C. In another terminal, try for example:
