@@ -64,59 +64,68 @@ pid_t holder_start_all(const char *job)
 	_exit(EX_OSERR);
 }
 
-static bool is_task_of(const char *environment_file, const char *job)
+/* Returns whether a file of /proc has an item that begins with a text. */
+static bool has_item(int pid, const char *name, int separator, const char *start)
 {
-	FILE *file = fopen(environment_file, "re");
-	bool is_task = false, is_of_job = false;
-	char *variable = NULL;
+	char path[64], *item = NULL;
+	bool is_found = false;
 	size_t size_bytes = 0;
+	FILE *file;
 
-	while (file != NULL && getdelim(&variable, &size_bytes, '\0', file) > 0) {
-		is_task |= starts_with(variable, "SLURM_STEP_ID=");
-		is_of_job |= starts_with(variable, "FULCRUM_JOB=") && strcmp(variable + strlen("FULCRUM_JOB="), job) == 0;
-	}
-	free(variable);
+	snprintf(path, sizeof(path), "/proc/%d/%s", pid, name);
+	file = fopen(path, "re");
+	while (file != NULL && !is_found && getdelim(&item, &size_bytes, separator, file) > 0)
+		is_found = starts_with(item, start);
+	free(item);
 	if (file != NULL)
 		fclose(file);
-	return is_task && is_of_job;
+	return is_found;
 }
 
-/* Slurm sends a signal for the job's steps to all processes in their control groups. The first part is in none of those. */
+/* The site's Slurm signals only its own tasks. So the holder signals the children of the job's own slurmstepd. */
 static void signal_tasks(const char *job, int number)
 {
-	glob_t files;
+	char mark[96], owner[32];
+	glob_t lists;
 
-	if (glob("/proc/[0-9]*/environ", GLOB_NOSORT, NULL, &files) != 0)
+	snprintf(mark, sizeof(mark), "FULCRUM_JOB=%.64s", job);
+	snprintf(owner, sizeof(owner), "Uid:\t%u\t", (unsigned)getuid());
+	if (glob("/proc/[0-9]*/task/*/children", GLOB_NOSORT, NULL, &lists) != 0)
 		return;
-	for (size_t i = 0; i < files.gl_pathc; i++)
-		if (is_task_of(files.gl_pathv[i], job))
-			kill(atoi(files.gl_pathv[i] + strlen("/proc/")), number);
-	globfree(&files);
+	for (size_t i = 0; i < lists.gl_pathc; i++) {
+		int parent = atoi(lists.gl_pathv[i] + strlen("/proc/"));
+		bool is_step = has_item(parent, "comm", '\n', "slurmstepd") && has_item(parent, "status", '\n', owner);
+		FILE *children = is_step ? fopen(lists.gl_pathv[i], "re") : NULL;
+
+		for (int task; children != NULL && fscanf(children, "%d", &task) == 1;)
+			if (has_item(task, "environ", '\0', mark))
+				kill(task, number);
+		if (children != NULL)
+			fclose(children);
+	}
+	globfree(&lists);
 }
 
-/* The signals for the end of the job also reach the batch step. */
-static __attribute__((noreturn)) void hold_first_part(const sigset_t *all, const char *job)
-{
-	for (int number; (number = sigwaitinfo(all, NULL)) != SIGTERM;)
-		if (number > 0 && number != SIGCONT)
-			signal_tasks(job, number);
-	exit(EXIT_SUCCESS);
-}
-
-/* Slurm kills a part when its holder ends. So after SIGTERM, the holder waits for the end of its part. */
-static __attribute__((noreturn)) void hold_further_part(const sigset_t *all, const char *part)
+/* Slurm kills a further part when its holder ends. So after SIGTERM, the holder waits for the end of that part. */
+static __attribute__((noreturn)) void hold(const sigset_t *all, const char *job, const char *part)
 {
 	struct pollfd sources[2] = {{signalfd(-1, all, SFD_CLOEXEC), POLLIN, 0}, {-1, POLLIN, 0}};
+	bool is_ending = false, is_first = strcmp(job, part) == 0;
 	struct signalfd_siginfo info;
-	bool is_ending = false;
 
 	while (!is_ending || sources[1].fd >= 0) {
-		if (sources[1].fd < 0)
+		bool is_missing = !is_first && sources[1].fd < 0;
+
+		if (is_missing)
 			sources[1].fd = (int)syscall(SYS_pidfd_open, job_state_ask(part).pid, 0);
-		if (poll(sources, 2, sources[1].fd < 0 ? POLL_MILLIS : -1) <= 0)
+		if (poll(sources, 2, is_missing ? POLL_MILLIS : -1) <= 0)
 			continue;
-		if (sources[0].revents != 0 && read(sources[0].fd, &info, sizeof(info)) > 0)
+		if (sources[0].revents != 0 && read(sources[0].fd, &info, sizeof(info)) > 0) {
 			is_ending |= info.ssi_signo == SIGTERM;
+			/* A requeue sends these two, while the first part may still run. */
+			if (!is_first || (info.ssi_signo != SIGTERM && info.ssi_signo != SIGCONT))
+				signal_tasks(job, (int)info.ssi_signo);
+		}
 		if (sources[1].revents != 0) {
 			close(sources[1].fd);
 			sources[1].fd = -1;
@@ -142,7 +151,5 @@ void holder_run(char **argv)
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, NULL);
 	prctl(PR_SET_NAME, "fulcrum-slurm"); /* BatchProxy.java searches this name */
-	if (position == 0)
-		hold_first_part(&all, part);
-	hold_further_part(&all, part);
+	hold(&all, argv[2], part);
 }

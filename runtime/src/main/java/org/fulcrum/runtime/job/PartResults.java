@@ -3,9 +3,6 @@ package org.fulcrum.runtime.job;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
@@ -19,29 +16,8 @@ public final class PartResults {
         return CompletableFuture.allOf(moves.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> moves.stream()
                         .map(CompletableFuture::join)
-                        .reduce(PartResults::sum)
+                        .reduce(MoveResult::plus)
                         .orElseThrow());
-    }
-
-    /** Returns one result for two moves. */
-    public static MoveResult sum(MoveResult first, MoveResult second) {
-        if (!(first instanceof MoveResult.Moved a) || !(second instanceof MoveResult.Moved b)) {
-            return first.succeeded() ? second : first;
-        }
-        return new MoveResult.Moved(
-                new MoveCost(
-                        names(a.cost().from(), b.cost().from()),
-                        names(a.cost().to(), b.cost().to()),
-                        a.cost().bytes() + b.cost().bytes(),
-                        Math.max(a.cost().totalMillis(), b.cost().totalMillis()),
-                        Math.max(a.cost().frozenMillis(), b.cost().frozenMillis())),
-                Stream.concat(a.warnings().stream(), b.warnings().stream())
-                        .distinct()
-                        .toList());
-    }
-
-    private static String names(String some, String next) {
-        return Stream.of((some + "," + next).split(",")).distinct().collect(Collectors.joining(","));
     }
 
     /** Returns one verdict for the parts with these names. */

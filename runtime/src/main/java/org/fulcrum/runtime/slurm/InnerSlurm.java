@@ -18,6 +18,9 @@ import org.fulcrum.runtime.linux.sys.ChildProcesses;
  * @param path the directories with Slurm's programs
  */
 public record InnerSlurm(SlurmSettings site, int release, String path) {
+    /** The scratch directory in which the daemons have their files, so that these move with the part. */
+    public static final String SCRATCH = "/tmp";
+
     private static final List<String> PROGRAMS = List.of("slurmctld", "slurmd", "salloc", "sinfo");
     private static final List<String> INHERITED = List.of(
             "ClusterName",
@@ -46,15 +49,15 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
         return new InnerSlurm(site, SlurmCommands.release(), String.join(":", directories));
     }
 
-    /** Returns the directory with the files of the daemons in each part. */
-    public static String directoryOf(Job job) {
-        return "/tmp/slurm-" + Job.wholeId(job.id());
+    /** Returns the directory with the files of the daemons in each part, if {@code scratch} is the part's /tmp. */
+    public static String directoryOf(Job job, String scratch) {
+        return scratch + "/slurm-" + Job.wholeId(job.id());
     }
 
     /** Returns the variables for a job's script. */
     public List<String> variables(Job job, SlurmJob.Demands demands) {
         return List.of(
-                "FULCRUM_SLURM_DIRECTORY=" + directoryOf(job),
+                "FULCRUM_SLURM_DIRECTORY=" + directoryOf(job, SCRATCH),
                 "FULCRUM_SLURM_PATH=" + path,
                 "FULCRUM_SLURM_NODES="
                         + job.parts().stream()
@@ -64,7 +67,10 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
                 "FULCRUM_SLURM_SETTINGS=" + settings(job, demands.perNode()));
     }
 
-    /** Any part may be frozen or stored for a long time, so no daemon may take another one for dead. */
+    /**
+     * Any part may be frozen or stored for a long time, so no daemon may take another one for dead. The daemons cannot
+     * create their pid files, about which each move would warn.
+     */
     private String settings(Job job, SlurmJob.Demands share) {
         Part first = job.parts().getFirst();
         String own = """
@@ -73,8 +79,8 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
     SlurmdUser=%3$s
     StateSaveLocation=%4$s/state
     SlurmdSpoolDir=%4$s/spool
-    SlurmctldPidFile=%4$s/slurmctld.pid
-    SlurmdPidFile=%4$s/slurmd.pid
+    SlurmctldPidFile=/dev/null/slurmctld
+    SlurmdPidFile=/dev/null/slurmd
     MailProg=/bin/true
     ProctrackType=proctrack/linuxproc
     TaskPlugin=task/none
@@ -92,7 +98,7 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
                         first.hostName().split("\\.", 2)[0],
                         first.address(),
                         job.user(),
-                        directoryOf(job),
+                        directoryOf(job, SCRATCH),
                         job.slurmId(),
                         share.partition());
         Stream<String> nodes = job.parts().stream()

@@ -43,6 +43,9 @@ public record PartMounts(Path directory, Path shell) {
     private static final List<String> HIDDEN =
             List.of("/dev/infiniband", "/sys/class/infiniband", "/sys/class/infiniband_verbs", "/sys/class/cxi");
 
+    /** A part cannot reach the loopback address of systemd-resolved, so it asks the servers behind that service. */
+    private static final String UPSTREAM_RESOLVERS = "/run/systemd/resolve/resolv.conf";
+
     private static final int PART_BYTES = 32 << 10;
 
     /**
@@ -91,6 +94,10 @@ public record PartMounts(Path directory, Path shell) {
         write(holder, "machinefile", 0644, lines(job, part -> part.hostName() + ":" + part.processors()));
         write(holder, "hosts", 0644, names + KernelFiles.read(Path.of("/etc/hosts")));
         bind(holder, pathOf("hosts"), "/etc/hosts");
+        if (Files.exists(Path.of(UPSTREAM_RESOLVERS))
+                && KernelFiles.read(Path.of("/etc/resolv.conf")).contains("127.0.0.53")) {
+            bind(holder, UPSTREAM_RESOLVERS, "/etc/resolv.conf");
+        }
         SHELLS.forEach(name -> replaceShell(holder, name));
         if (job.isOfSlurm()) {
             replaceSrun(holder);

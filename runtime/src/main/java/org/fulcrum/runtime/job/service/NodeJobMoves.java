@@ -61,6 +61,7 @@ import org.fulcrum.runtime.move.rules.MoveEstimate;
 import org.fulcrum.runtime.move.steps.MoveActivities;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.fulcrum.runtime.platform.JobUser;
 import org.fulcrum.runtime.wire.Frames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,7 @@ import org.slf4j.LoggerFactory;
 /** The job moves of a real node. */
 public final class NodeJobMoves implements JobMoves, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeJobMoves.class);
+    private static final int NO_GROUP = 65_534;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final Function<JobHome, JobContext> contextOf;
@@ -364,11 +366,10 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public void removeTree(Job job, String path) {
-        records.arrivalOf(job).ifPresent(arrival -> {
-            try (UserAgent agent = context().agentOf(arrival.user(), 0)) {
-                agent.removeTree(path);
-            }
-        });
+        JobUser user = records.arrivalOf(job).map(MoveRecord::user).orElse(new JobUser(job.uid(), NO_GROUP, List.of()));
+        try (UserAgent agent = context().agentOf(user, 0)) {
+            agent.removeTree(path);
+        }
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 
-/** Tables of nftables that drop packets. Failures throw {@link KernelException}. */
+/** Tables of nftables that drop packets. Failures throw {@code KernelException}. */
 public final class PacketFilter {
     private static final int NETLINK_NETFILTER = 12;
     private static final int BATCH_BEGIN = 16;

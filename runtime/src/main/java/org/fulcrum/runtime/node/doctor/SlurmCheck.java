@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.job.network.NetworkExit;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.PowerSaving;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
@@ -103,6 +105,36 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
                 problems.add(new SlurmSettings.Problem(
                         "slurm.follow=reboot and slurm.total.time must store jobs", "set checkpoint.directory"));
             }
+            if (!config.slurm().movablePartitions().isEmpty()) {
+                problems.add(new SlurmSettings.Problem(
+                        "jobs with several nodes move only through storage", "set checkpoint.directory"));
+            }
+        }
+        if (!config.slurm().movablePartitions().isEmpty()) {
+            problems.addAll(networkProblems(settings, partitions));
+        }
+        return problems;
+    }
+
+    private List<SlurmSettings.Problem> networkProblems(SlurmSettings settings, List<SlurmPartition> partitions) {
+        List<SlurmSettings.Problem> problems = new ArrayList<>();
+        config.slurm().movablePartitions().stream()
+                .filter(name -> partitions.stream()
+                        .noneMatch(partition -> partition.name().equals(name)))
+                .sorted()
+                .forEach(name -> problems.add(
+                        new SlurmSettings.Problem("Slurm has no partition " + name, "correct slurm.movable")));
+        try {
+            InnerSlurm unusedSlurm = InnerSlurm.of(settings);
+        } catch (IOException missing) {
+            problems.add(new SlurmSettings.Problem(
+                    "slurm.movable has no effect: " + missing.getMessage(),
+                    "follow docs/administrators/job-networks.md"));
+        }
+        if (NetworkExit.program().isEmpty()) {
+            problems.add(new SlurmSettings.Problem(
+                    "jobs with a job network reach no other machine, not even Slurm's controller",
+                    "install the package passt"));
         }
         return problems;
     }

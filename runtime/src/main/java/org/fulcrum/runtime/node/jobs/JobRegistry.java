@@ -107,7 +107,10 @@ final class JobRegistry implements JobSource, AutoCloseable {
                     "process " + pid + " cannot become a job: it is a thread, or its tree contains the runtime,"
                             + " a moved job or a job of another user; adopt its children instead");
         }
-        long ageMillis = Clocks.now().boot() / 1_000_000 - startTicks * 1000 / ProcFs.TICKS_PER_SECOND;
+        // In this order, a delay between the two clocks makes the job older. A younger job would miss its first files.
+        long startedMillis = System.currentTimeMillis()
+                - Clocks.now().boot() / 1_000_000
+                + startTicks * 1000 / ProcFs.TICKS_PER_SECOND;
         String slurmId = JobGroups.of(pid).map(JobGroups::id).orElse("");
         return add(
                 new Job(
@@ -116,7 +119,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
                         command,
                         uid,
                         userNames.apply(uid),
-                        System.currentTimeMillis() - ageMillis,
+                        startedMillis,
                         1,
                         pid,
                         startTicks,

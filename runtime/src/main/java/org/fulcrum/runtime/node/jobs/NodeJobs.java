@@ -416,7 +416,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     @Override
     public void started(Job part) {
-        Job unusedSame = registry.add(part, List.of());
+        slurm.started(registry.add(part, List.of()));
     }
 
     @Override

@@ -283,7 +283,8 @@ record JobVerbs(
 
     private JsonObject await(JobRow job, CompletableFuture<MoveResult> result) throws OperatorException, IOException {
         JsonObject answer = reply.await(move -> move.job().equals(Optional.of(job.id())), result);
-        answer.addProperty("job", job.id());
+        Matcher part = PART.matcher(fields.text("job"));
+        answer.addProperty("job", Job.wholeId(job.id()) + (part.matches() ? "/" + part.group(2) : ""));
         return answer;
     }
 

@@ -19,7 +19,6 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.job.PartResults;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
@@ -178,14 +177,12 @@ final class Arrivals {
         synchronized (lockOf(request.slurmId())) {
             for (Job part : context.jobs().runningJobs()) {
                 if (part.slurmId().equals(request.slurmId()) && part.position() != 0) {
-                    result = PartResults.sum(
-                            result,
-                            context.moves()
-                                    .move(
-                                            part,
-                                            Job.STORAGE,
-                                            new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause()),
-                                            warnings::add));
+                    result = result.plus(context.moves()
+                            .move(
+                                    part,
+                                    Job.STORAGE,
+                                    new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause()),
+                                    warnings::add));
                 }
             }
         }

@@ -23,7 +23,6 @@ import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.job.PartResults;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.log.Failures;
@@ -211,8 +210,7 @@ final class Requeue {
             MoveResult others = result;
             others.warnings().forEach(warnings);
             result = rolledBack("the handover was interrupted");
-            result = PartResults.sum(
-                    context.moves.move(job, Job.STORAGE, options, warnings), others.withWarnings(List.of()));
+            result = context.moves.move(job, Job.STORAGE, options, warnings).plus(others.withWarnings(List.of()));
         }
     }
 

@@ -113,7 +113,7 @@ record RequeueCheck(
                                 .map(SlurmSettings.Problem::describe)
                                 .toList(),
                         HandoverWarnings.ofScript(
-                                script(settings, self, job),
+                                job.isPart() ? "" : script(settings, self, job),
                                 !proxy.variable("SLURM_STEPMGR").isEmpty()),
                         HandoverWarnings.ofBindings(proxy))
                 .flatMap(List::stream)

@@ -116,6 +116,13 @@ public final class SlurmJobs implements AutoCloseable {
         return job.isOfSlurm() ? new SlurmParticipant(context.self(), job) : JobParticipant.NONE;
     }
 
+    /** Follows the start of a part. */
+    public void started(Job part) {
+        if (part.isOfSlurm()) {
+            tenants.add(part);
+        }
+    }
+
     /** Must precede the start of a job at its new home. */
     public void arrived(Job job) {
         if (job.isOfSlurm()) {

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -66,7 +67,8 @@ final class Tenants {
         }
     }
 
-    private void add(Job job) {
+    /** Notes a job that may end before the next update. */
+    void add(Job job) {
         tenants.computeIfAbsent(
                 job, _ -> new Tenant(PrologDirectories.of(context.jobs().privateDirectories(job))));
     }
@@ -94,6 +96,9 @@ final class Tenants {
             }
             return false;
         }
+        if (job.isPart() && tenant.endedMillis == 0) {
+            removeInnerSlurm(job);
+        }
         if (fate != LocalJobs.Fate.HAS_ENDED || job.keeperPid() == 0) {
             return true;
         }
@@ -102,6 +107,15 @@ final class Tenants {
             tenant.dueMillis = now;
         }
         return now - tenant.endedMillis > EPILOG_MILLIS || now >= tenant.dueMillis && checkEnded(job, tenant, now);
+    }
+
+    private void removeInnerSlurm(Job part) {
+        String scratch = part.keeperPid() == 0
+                ? InnerSlurm.SCRATCH
+                : context.jobs().privateDirectories(part).get(InnerSlurm.SCRATCH);
+        if (scratch != null) {
+            context.jobs().removeTree(part, InnerSlurm.directoryOf(part, scratch));
+        }
     }
 
     /** Returns the time of the next check. */

@@ -16,6 +16,12 @@ inner() {
     SLURM_CONF="$directory/slurm.conf" "$@" </dev/null >>"$directory/log" 2>&1 9>&-
 }
 
+# The user's own shell would read its files for remote commands.
+on_node() { # NAME ARGUMENTS…
+  target=$1 && shift
+  SHELL=/bin/sh "$tools/bin/ssh" -n "$target" "$tools/bin/srun" "$@" 9>&-
+}
+
 enter_directory() {
   mkdir -m 700 "$directory" 2>/dev/null
   [ -O "$directory" ] && [ ! -L "$directory" ] && cd "$directory" || fail "cannot create $directory"
@@ -38,8 +44,7 @@ start_cluster() {
   start_node "${FULCRUM_SLURM_NODES%% *}"
   inner setsid -f slurmctld -D -c
   for node in $FULCRUM_SLURM_NODES; do
-    [ "$node" = "${FULCRUM_SLURM_NODES%% *}" ] ||
-      "$tools/bin/ssh" -n "$node" "$tools/bin/srun" --fulcrum-node "$node" 9>&- &
+    [ "$node" = "${FULCRUM_SLURM_NODES%% *}" ] || on_node "$node" --fulcrum-node "$node" &
   done
   wait
   tries=0
@@ -56,8 +61,7 @@ case ${1-} in
 --fulcrum-cluster) enter_directory && start_cluster && exit ;;
 -V | --version | -h | --help | --usage) ;;
 *)
-  [ -e "$directory/ready" ] ||
-    "$tools/bin/ssh" -n "${FULCRUM_SLURM_NODES%% *}" "$tools/bin/srun" --fulcrum-cluster || exit 1
+  [ -e "$directory/ready" ] || on_node "${FULCRUM_SLURM_NODES%% *}" --fulcrum-cluster || exit 1
   export SLURM_CONF="$directory/slurm.conf"
   unset SLURM_WORKING_CLUSTER SLURM_STEPMGR SLURM_CONF_SERVER
   ;;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -126,5 +127,19 @@ class TicketTest {
         TotalTime total = TotalTime.of(text, Duration.ofMinutes(maxMinutes), canStore);
         assertEquals(minutes, total.time().toMinutes());
         assertTrue(total.warning().orElse("none").contains(warning), total::toString);
+    }
+
+    @Test
+    void jobWithSeveralNodesKeepsItsShares() {
+        SlurmJob job =
+                SlurmJob.of(Map.of("State", "RUNNING", "NodeList", "n[1,3-4]", "NumNodes", "3", "NumCPUs", "12"));
+        Ticket ticket = Ticket.in(Ticket.issue(job, "j-a", Ticket.State.STORED, Set.of(), 0)
+                        .addTo(""))
+                .orElseThrow();
+
+        assertTrue(TicketSettings.queued(job, ticket).containsAll(List.of("NumNodes=3-3", "MinCPUsNode=4")));
+        assertEquals(
+                List.of(true, true, false),
+                Stream.of("n3.site", "n4,n1", "n1,n2").map(job::isOn).toList());
     }
 }

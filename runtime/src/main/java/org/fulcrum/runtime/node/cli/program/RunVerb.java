@@ -25,8 +25,9 @@ public final class RunVerb implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "[FLAGS] -- PROG ARGS",
-            description = "Flags of fulcrum-run (--portable, --native, --best, --home best|here, --no-auto,"
-                    + " --name NAME, --other-clusters, --or-else-run), then the program and its arguments.")
+            description =
+                    "Flags of fulcrum-run (--portable, --native, --best, --home best|here, --no-auto,"
+                            + " --name NAME, --nodes LIST|N, --other-clusters, --or-else-run), then the program and its arguments.")
     private List<String> words = List.of();
 
     @Override

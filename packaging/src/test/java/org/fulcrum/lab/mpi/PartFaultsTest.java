@@ -1,0 +1,254 @@
+package org.fulcrum.lab.mpi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Lets runtimes and machines fail while parts exchange a checked stream. n4 gives the orders. */
+@SecondTier
+@ToleratesLoad
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("lab")
+@Tag("runtime.job")
+@Tag("runtime.linux")
+@Tag("native-btl.part")
+@Timeout(value = 3600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class PartFaultsTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
+
+    /** The property {@code fulcrum.part.moves} makes the run longer. */
+    private static final int RANDOM_MOVES = Integer.getInteger("fulcrum.part.moves", 30);
+
+    private final Lab lab = Lab.up("t-part-faults", NODES.size());
+
+    @AfterEach
+    void nothingIsLeft() {
+        PartsJob.assertNothingIsLeft(lab, NODES);
+    }
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
+    private PartsJob startStream() throws IOException {
+        PartsJob job = new PartsJob(lab, "n4", "--nodes n1,n2", PartsJob.STREAM);
+        job.awaitFile("ready");
+        return job;
+    }
+
+    private void restart(NodeRuntime runtime, String node) {
+        runtime.awaitEnd();
+        runtime.start(NODES.stream().filter(other -> !other.equals(node)).toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JOB_FROZEN, n2, n2",
+        "JOB_FILES_CREATED, n3, n2",
+        "JOB_SENT, n2, n2",
+        "JOB_PREPARED, n3, n2",
+        "JOB_HANDED_OVER, n2, n3",
+        "JOB_RUNNING, n3, n3",
+        "JOB_LEFT, n2, n3"
+    })
+    void streamSurvivesTheDeathOfARuntime(JobFaultPoint point, String failing, String home) throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, failing);
+        try (PartsJob job = startStream()) {
+            runtime.setFaultPoint(point.name(), "kill");
+            CompletableFuture<Lab.CommandResult> move = job.startMove("n2", "n3");
+            restart(runtime, failing);
+            Lab.CommandResult unusedResult = move.join();
+            job.awaitState("running");
+
+            assertEquals(List.of("n1", home), job.homes());
+            job.assertStreamIsWhole();
+        }
+    }
+
+    @Test
+    void partMovesWhileTheRuntimeOfItsPeerIsDown() throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, "n1");
+        try (PartsJob job = startStream()) {
+            runtime.kill();
+            job.order("migrate", "--job", job.id() + "p1", "n3").requireSuccess();
+            restart(runtime, "n1");
+            job.assertStreamIsWhole();
+        }
+    }
+
+    @Test
+    void streamSurvivesRandomMovesOfBothPartsAtOnceWithErrors() throws IOException {
+        Random random = new Random(TestRun.seed());
+        List<JobFaultPoint> points = List.of(
+                JobFaultPoint.JOB_FROZEN,
+                JobFaultPoint.JOB_SENT,
+                JobFaultPoint.JOB_HANDED_OVER,
+                JobFaultPoint.JOB_LEFT,
+                JobFaultPoint.JOB_FILES_CREATED,
+                JobFaultPoint.JOB_PREPARED,
+                JobFaultPoint.JOB_RUNNING);
+        try (PartsJob job = startStream()) {
+            for (int moves = 0, rounds = 0; moves < RANDOM_MOVES; rounds++) {
+                assertTrue(rounds < 2 * RANDOM_MOVES, "most moves fail");
+                List<String> before = job.homes();
+                List<String> targets = before.stream()
+                        .map(home -> NODES.get((NODES.indexOf(home) + random.nextInt(1, NODES.size())) % NODES.size()))
+                        .toList();
+                int point = random.nextInt(2 * points.size());
+                if (point < points.size()) {
+                    new NodeRuntime(lab, (point < 4 ? before : targets).get(random.nextInt(2)))
+                            .setFaultPoint(points.get(point).name(), "error");
+                }
+                List.of(job.startMove("n1", targets.get(0)), job.startMove("n2", targets.get(1)))
+                        .forEach(CompletableFuture::join);
+                job.awaitState("running");
+                List<String> after = job.homes();
+                moves += (int) IntStream.range(0, 2)
+                        .filter(i -> !after.get(i).equals(before.get(i)))
+                        .count();
+            }
+            job.assertStreamIsWhole();
+        } finally {
+            for (String node : NODES) {
+                for (JobFaultPoint point : points) {
+                    Files.deleteIfExists(new NodeRuntime(lab, node).heldFile().resolveSibling(point.name()));
+                }
+            }
+        }
+    }
+
+    @Test
+    void administratorResumesAPartWhoseNewHomeIsOff() throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, "n2");
+        try (PartsJob job = startStream()) {
+            runtime.setFaultPoint(JobFaultPoint.JOB_HANDED_OVER.name(), "hold");
+            CompletableFuture<Lab.CommandResult> unusedMove = job.startMove("n2", "n3");
+            Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
+            lab.off("n3");
+            Files.delete(runtime.heldFile());
+            job.awaitState("in-doubt");
+            job.order("resolve", job.id() + "/n2", "--resume").requireSuccess();
+            lab.on("n3");
+            job.assertStreamIsWhole();
+        }
+    }
+
+    @Test
+    void jobIsLostWithTheMachineOfOnePart() throws IOException {
+        try (PartsJob job = startStream()) {
+            lab.off("n2");
+            lab.on("n2");
+            job.awaitState("lost");
+        }
+    }
+
+    @Test
+    void jobHibernatesAsAWholeAndResumesOnOtherNodes() throws IOException {
+        try (PartsJob job = startStream()) {
+            job.order("hibernate", job.id(), "--nohup").requireSuccess();
+            job.awaitState("stored");
+            lab.off("n1");
+            lab.off("n2");
+            job.order("resume", job.id()).requireSuccess();
+            job.assertStreamIsWhole();
+        } finally {
+            lab.on("n1");
+            lab.on("n2");
+        }
+    }
+
+    @Test
+    void killEndsAllParts() throws IOException {
+        try (PartsJob job = startStream()) {
+            job.order("kill", "--job", job.id()).requireSuccess();
+
+            assertEquals(128 + 15, job.order("wait", job.id()).status());
+        }
+    }
+
+    @Test
+    void remoteShellAdmitsOnlyTheJob() throws IOException {
+        try (PartsJob job = new PartsJob(
+                lab,
+                "n4",
+                "--nodes n1,n2",
+                "FULCRUM_PART_SECRET=wrong ssh n2 true; echo $? >status\n" + PartsJob.STREAM)) {
+            job.awaitFile("ready");
+            assertEquals("255", job.text("status"));
+            job.assertStreamIsWhole();
+        }
+    }
+
+    /**
+     * Sends an empty frame with the number of the network on n2, and returns how many packets that network has
+     * received.
+     */
+    private long packetsAfter(String node, String user, int sourcePort) {
+        String inPart = "nsenter -n -t $(pgrep fulcrum-network) ip -j -d -s link show type vxlan";
+        JsonObject device = JsonParser.parseString(
+                        lab.exec("n2", "sh", "-c", inPart).requireSuccess())
+                .getAsJsonArray()
+                .get(0)
+                .getAsJsonObject();
+        int vni = device.getAsJsonObject("linkinfo")
+                .getAsJsonObject("info_data")
+                .get("id")
+                .getAsInt();
+        Lab.CommandResult unusedResult = lab.exec(
+                node,
+                "setpriv",
+                "--reuid=" + user,
+                "/usr/bin/python3",
+                "-c",
+                "import socket, struct; s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('', " + sourcePort
+                        + ")); s.sendto(struct.pack('!II', 8 << 24, " + vni + " << 8) + bytes([2] * 60), ('n2', 489))");
+        return JsonParser.parseString(lab.exec("n2", "sh", "-c", inPart).requireSuccess())
+                .getAsJsonArray()
+                .get(0)
+                .getAsJsonObject()
+                .getAsJsonObject("stats64")
+                .getAsJsonObject("rx")
+                .get("packets")
+                .getAsLong();
+    }
+
+    @Test
+    void onlyRootSendsIntoAJobNetwork() throws IOException {
+        try (PartsJob job =
+                new PartsJob(lab, "n4", "--nodes n1,n2", "touch ready; until [ -e go ]; do sleep 0.1; done")) {
+            job.awaitFile("ready");
+
+            assertEquals(
+                    List.of(0L, 0L, 0L, 1L),
+                    List.of(
+                            packetsAfter("n2", "daemon", 0),
+                            packetsAfter("n3", "daemon", 0),
+                            packetsAfter("n3", "daemon", 600),
+                            packetsAfter("n3", "root", 600)));
+        }
+    }
+}

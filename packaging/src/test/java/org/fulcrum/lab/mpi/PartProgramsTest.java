@@ -1,0 +1,109 @@
+package org.fulcrum.lab.mpi;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.Mpi;
+import org.fulcrum.testing.SecondTier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Lets jobs of MPI outlive their first nodes. n4 gives the orders. */
+@SecondTier
+@Tag("runtime.mailbox")
+@Tag("native-btl.mpirun")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("lab")
+@Tag("runtime.job")
+@Tag("runtime.linux")
+@Tag("native-btl.part")
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class PartProgramsTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
+
+    private final Lab lab = Lab.up("t-part-programs", NODES.size());
+    private final List<String> switchedOff = new ArrayList<>();
+
+    @AfterEach
+    void switchOn() {
+        switchedOff.forEach(lab::on);
+        switchedOff.forEach(node -> lab.fulcrum("n4", "undrain", node).requireSuccess());
+        switchedOff.clear();
+        PartsJob.assertNothingIsLeft(lab, NODES);
+    }
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
+    private void giveUp(PartsJob job, String... nodes) {
+        job.order("cordon", String.join(",", nodes)).requireSuccess();
+        for (String node : nodes) {
+            job.order("drain", node, "--jobs", "--nohup", "--wait").requireSuccess();
+            lab.off(node);
+            switchedOff.add(node);
+        }
+    }
+
+    private static void assertAllMessagesArrive(PartsJob job) throws IOException {
+        String output = job.finish();
+        assertTrue(output.endsWith(" errors=0"), output);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void plainMpirunOutlivesBothFirstNodes(Mpi mpi) throws IOException {
+        assumeTrue(mpi.isAvailable(), mpi + " requires micromamba");
+        String launcher =
+                mpi.command("mpirun") + (mpi.name().startsWith("OPEN") ? " --map-by node" : " -ppn 1") + " -n 2";
+        try (PartsJob job = new PartsJob(lab, "n4", "--nodes n1,n2", PartsJob.exchange(launcher, mpi.installIn(lab)))) {
+            job.awaitText("err", "exchange:");
+            giveUp(job, "n1", "n2");
+            assertAllMessagesArrive(job);
+        }
+    }
+
+    @Test
+    void jobWithMailboxesOutlivesBothFirstNodes() throws IOException {
+        try (PartsJob job = new PartsJob(
+                lab,
+                "n4",
+                "--nodes n1,n2",
+                PartsJob.exchange("fulcrum mpirun --map-by node -n 3", Mpi.OPEN_MPI_4.installIn(lab)))) {
+            job.awaitText("err", "exchange:");
+            giveUp(job, "n1", "n2");
+            assertAllMessagesArrive(job);
+        }
+    }
+
+    @Test
+    void jobWithOneHomeAndRanksOnThreeNodesOutlivesTwoHomes() throws IOException {
+        try (PartsJob job = new PartsJob(
+                lab,
+                "n4",
+                "--home here",
+                PartsJob.exchange("fulcrum mpirun --oversubscribe -n 3", Mpi.OPEN_MPI_4.installIn(lab)))) {
+            job.awaitText("err", "exchange:");
+            List<String> ranks = lab.exec("n1", "pgrep", "-x", "exchange")
+                    .requireSuccess()
+                    .lines()
+                    .toList();
+            job.order("migrate", "n1:" + ranks.get(1), "n2").requireSuccess();
+            job.order("migrate", "n1:" + ranks.get(2), "n3").requireSuccess();
+            job.move("", "n2");
+            giveUp(job, "n1", "n2");
+            assertAllMessagesArrive(job);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package org.fulcrum.lab.mpi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.List;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.SharedLab;
+import org.fulcrum.testing.ToleratesLoad;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Moves the parts of a job with a job network. */
+@ToleratesLoad
+@ExtendWith(SharedLab.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("lab")
+@Tag("runtime.job")
+@Tag("runtime.linux")
+@Tag("native-btl.part")
+@Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class PartsTest {
+    private final Lab lab;
+
+    PartsTest(Lab lab) {
+        this.lab = lab;
+    }
+
+    @Test
+    void streamBetweenTwoPartsIsWholeAfterBothHaveMoved() throws IOException {
+        try (PartsJob job = new PartsJob(
+                lab,
+                "n3",
+                "--nodes n1,n2",
+                "set -e; ssh n2 hostname >second\n" + PartsJob.STREAM + "ssh n2 hostname >>second")) {
+            job.awaitFile("ready");
+            job.move("n2", "n3");
+            job.move("n1", "n3");
+
+            assertEquals(List.of("n3", "n3"), job.homes());
+            assertTrue(job.order("migrate", "--job", job.id(), "n1").errors().contains("2 parts"));
+            job.assertStreamIsWhole();
+            assertEquals("n2\nn2", job.text("second"));
+        }
+        PartsJob.assertNothingIsLeft(lab, SharedLab.NODES);
+    }
+}

@@ -1,0 +1,107 @@
+package org.fulcrum.lab.slurm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.fulcrum.lab.NodeRuntime;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Gives jobs with a job network new allocations. */
+@Tag("runtime.job")
+@Tag("native-btl.part")
+class SlurmPartsTest extends SlurmSite {
+    private static final String WITH_NETWORK = "--export=ALL,FULCRUM_NETWORK=on ";
+    private static final String TWO_NODES = WITH_NETWORK + "-w n1,n2 -N2 -n2";
+
+    /** One step waits on all nodes, and a second one follows. */
+    private static final String STEPS =
+            "srun bash -c 'trap \"touch signal$SLURM_PROCID\" USR1; touch ready$SLURM_PROCID; until [ -e go ]; do sleep 0.1; done; echo $SLURMD_NODENAME' >first & "
+                    + "until [ $(ls ready[0-9] 2>/dev/null | wc -l) = $SLURM_NTASKS ]; do sleep 0.1; done; touch ready; wait $! && "
+                    + "srun printenv SLURMD_NODENAME SLURM_JOB_ID | cat - first | sort | xargs";
+
+    SlurmPartsTest() {
+        super("t-slurm-parts", "--nodes", "3");
+    }
+
+    private void assertEnds(String nodes, String output, BatchJob job) throws IOException {
+        job.awaitFields("RUNNING " + nodes, "State", "NodeList");
+        job.resume();
+        job.awaitFields("COMPLETED", "State");
+        assertEquals(List.of(job.id(), output.replace("ID", job.id())), List.of(job.text("starts"), job.text("out")));
+    }
+
+    @Test
+    void jobWithOneNodeMovesDuringItsSrun() throws IOException {
+        try (Closeable _ = configureNode("n1", "slurm.movable=all");
+                BatchJob job = new BatchJob(lab, "-n1", STEPS)) {
+            job.migrate("n2").requireSuccess();
+            assertEnds("n2", "ID n1 n1", job);
+            awaitOutput("", "n1", "ls -d /tmp/slurm-j-* /tmp/fulcrum-job-*/slurm-j-*");
+        }
+    }
+
+    @Test
+    void jobWithTwoNodesReplacesEachAndKeepsItsLimitsAndSignals() throws IOException {
+        try (BatchJob job = new BatchJob(lab, TWO_NODES, STEPS)) {
+            run("fulcrum migrate --job " + job.name() + "/n2 n3");
+            job.awaitFields("RUNNING n[1,3]", "State", "NodeList");
+            awaitText("/job_" + job.id() + "/", "cat /proc/$(pgrep -u nobody -f 'touch ready')/cgroup");
+            run("fulcrum drain n1 --jobs --wait");
+            awaitText("running", "fulcrum jobs " + job.name());
+            run("scancel --signal=USR1 " + job.id());
+            job.await("signal0");
+            job.await("signal1");
+            assertEnds("n[2-3]", "ID ID n1 n1 n2 n2", job);
+        }
+    }
+
+    @Test
+    void jobWithTwoNodesHibernatesAndResumes() throws IOException {
+        try (BatchJob job = new BatchJob(lab, TWO_NODES, STEPS)) {
+            run("fulcrum hibernate " + job.name());
+            awaitOutput("", "n2", "pgrep -lu nobody");
+            run("fulcrum resume " + job.name());
+            assertEnds("n[1-2]", "ID ID n1 n1 n2 n2", job);
+        }
+    }
+
+    @Test
+    void storedPartResumesIfTheFirstPartStays() throws IOException {
+        try (BatchJob job = new BatchJob(lab, TWO_NODES, STEPS)) {
+            new NodeRuntime(lab, "n1").setFaultPoint("JOB_FROZEN", "error");
+            assertEquals(
+                    1,
+                    lab.exec("n3", BatchJob.TIMEOUT, "fulcrum", "hibernate", job.name())
+                            .status());
+            assertEnds("n[1-2]", "ID ID n1 n1 n2 n2", job);
+        }
+    }
+
+    @Test
+    void jobWithUnequalSharesRunsWithoutItsNetworkAndWarns() throws IOException {
+        try (BatchJob job = new BatchJob(lab, WITH_NETWORK + "-w n1,n2 -N2 -n $((1 + $(nproc)))", STEPS)) {
+            assertContains("without a job network", job.text("err"));
+            assertContains("no job network", job.migrate("n3").errors());
+        }
+    }
+
+    @Test
+    void jobWithTwoNodesLivesThroughARebootOfBothOnAFullCluster() throws IOException {
+        try (BatchJob job = new BatchJob(lab, TWO_NODES, STEPS)) {
+            List<String> boots = List.of(lab.bootOf("n1"), lab.bootOf("n2"));
+            fillCluster(20);
+            lab.exec("n3", Duration.ofMinutes(8), "fulcrum", "reboot", "n[1-2]", "--hibernate", "--wait")
+                    .requireSuccess();
+            awaitText("running", "fulcrum jobs " + job.name());
+
+            assertTrue(Collections.disjoint(boots, List.of(lab.bootOf("n1"), lab.bootOf("n2"))));
+            assertEnds(job.field("NodeList"), "ID ID n1 n1 n2 n2", job);
+        }
+    }
+}
