@@ -30,7 +30,7 @@ final class NetlinkMessage {
                 .putShort((short) type)
                 .putShort((short) (REQUEST | flags))
                 .putLong(0)
-                .put(header.array());
+                .put(head(header, header.capacity()));
     }
 
     NetlinkMessage put(int type, byte[] value) {
@@ -56,7 +56,7 @@ final class NetlinkMessage {
 
     /** Adds a struct that begins the content of a nested attribute. */
     NetlinkMessage putHeader(ByteBuffer header) {
-        bytes.put(header.array());
+        bytes.put(head(header, header.capacity()));
         return this;
     }
 

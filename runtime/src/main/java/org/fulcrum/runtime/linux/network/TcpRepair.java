@@ -79,7 +79,7 @@ public final class TcpRepair {
         ByteBuffer value = struct(bytes);
         RUNTIME.require(
                 "reading option " + option + " of a connection", Nr.GETSOCKOPT, fd, level, option, value, ints(bytes));
-        return value.array();
+        return head(value, bytes);
     }
 
     private static int get(int fd, int option) {
@@ -216,7 +216,7 @@ public final class TcpRepair {
         if (got < bytes) {
             throw new KernelException("reading the whole queue of a connection", Errno.EAGAIN);
         }
-        return Arrays.copyOfRange(all.array(), got - bytes, got);
+        return Arrays.copyOfRange(head(all, got), got - bytes, got);
     }
 
     /**

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux.network;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_ESTABLISHED;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_SYN_RECV;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.net.InetAddress;
@@ -63,7 +64,7 @@ public final class TcpTable {
             bytes.putInt(HexFormat.fromHexDigits(digits, at, at + 2 * Integer.BYTES));
         }
         try {
-            return InetAddress.getByAddress(bytes.array());
+            return InetAddress.getByAddress(head(bytes, bytes.capacity()));
         } catch (UnknownHostException wrongLength) {
             throw new IllegalArgumentException(wrongLength);
         }
