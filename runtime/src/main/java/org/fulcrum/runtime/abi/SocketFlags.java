@@ -101,6 +101,33 @@ public final class SocketFlags {
     /** Whether the kernel keeps the sizes of the buffers as they were set (Linux 5.14). */
     public static final int SO_BUF_LOCK = 72;
 
+    /** Max window that a socket announces. */
+    public static final int TCP_WINDOW_CLAMP = 10;
+
+    /** Max bytes of a segment. */
+    public static final int TCP_MAXSEG = 2;
+
+    /** Switches the repair of a connection on or off. */
+    public static final int TCP_REPAIR = 19;
+
+    /** Selects the queue for a repair. */
+    public static final int TCP_REPAIR_QUEUE = 20;
+
+    /** Sequence number of the selected queue. */
+    public static final int TCP_QUEUE_SEQ = 21;
+
+    /** Sets the options that both ends have agreed on. */
+    public static final int TCP_REPAIR_OPTIONS = 22;
+
+    /** The windows of a connection. */
+    public static final int TCP_REPAIR_WINDOW = 29;
+
+    /** Address of the peer, also while the socket connects. */
+    public static final int SO_PEERNAME = 28;
+
+    /** Family of the forwarding entries of a device. */
+    public static final int AF_BRIDGE = 7;
+
     /** Reports the time at which each datagram has arrived. */
     public static final int SO_TIMESTAMP = 29;
 

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.job;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -63,6 +65,16 @@ public interface JobParticipant {
 
     /** Follows the last process of the new copy, which is still frozen. */
     default void afterBuild(int keeperPid) throws IOException {}
+
+    /**
+     * A program of the participant that starts tasks on other nodes, and the script that replaces it in a job network.
+     */
+    record TaskStarter(Path program, String name, String script) {}
+
+    /** Returns the program that a part must not use itself. */
+    default Optional<TaskStarter> taskStarter() throws IOException {
+        return Optional.empty();
+    }
 
     /** Follows the start of a part, whose first process has not run anything of the job yet. */
     default void afterStart(int firstPid) throws IOException {}

@@ -1,8 +1,11 @@
 package org.fulcrum.runtime.slurm;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +50,13 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
                     .getParent()));
         }
         return new InnerSlurm(site, SlurmCommands.release(), String.join(":", directories));
+    }
+
+    /** Returns the job's {@code srun}, with one character per byte. */
+    public static String script() throws IOException {
+        try (InputStream script = Objects.requireNonNull(InnerSlurm.class.getResourceAsStream("srun.sh"))) {
+            return new String(script.readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
     }
 
     /** Returns the directory with the files of the daemons in each part, if {@code scratch} is the part's /tmp. */

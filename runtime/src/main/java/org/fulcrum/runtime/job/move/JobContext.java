@@ -93,7 +93,7 @@ public record JobContext(
         participant.beforeBuild(root);
         if (record.job().isPart()) {
             root.enter(
-                    networks.create(record.job(), record.user(), record.moveId())
+                    networks.create(record.job(), record.user(), record.moveId(), participant)
                             .namespace()
                             .holder()
                             .pid(),

@@ -11,23 +11,19 @@ import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobRefused;
-import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
@@ -48,14 +44,18 @@ public record PartMounts(Path directory, Path shell) {
 
     private static final int PART_BYTES = 32 << 10;
 
-    /**
-     * Returns the variables with which programs find the parts. They replace the user's own values. Under Slurm, MPI
-     * uses srun.
-     */
+    /** Returns the variables with which programs find the parts. */
     public List<String> variables(Job job) {
+        return List.of(
+                "FULCRUM_PART_TOOLS=" + directory,
+                "FULCRUM_NODES=" + job.parts().stream().map(Part::hostName).collect(Collectors.joining(",")));
+    }
+
+    /** Returns the variables with which MPI uses the remote shell. They replace the user's own values. */
+    public List<String> mpiVariables() {
         String ssh = directory + "/bin/ssh";
         String hosts = directory + "/hostfile";
-        Stream<String> ofMpi = Stream.of(
+        return List.of(
                 "OMPI_MCA_plm_rsh_agent=" + ssh,
                 "OMPI_MCA_orte_default_hostfile=" + hosts,
                 "PRTE_MCA_plm_ssh_agent=" + ssh,
@@ -63,19 +63,10 @@ public record PartMounts(Path directory, Path shell) {
                 "HYDRA_LAUNCHER=ssh",
                 "HYDRA_LAUNCHER_EXEC=" + ssh,
                 "HYDRA_HOST_FILE=" + directory + "/machinefile");
-        return Stream.concat(
-                        Stream.of(
-                                "FULCRUM_PART_TOOLS=" + directory,
-                                "FULCRUM_NODES="
-                                        + job.parts().stream()
-                                                .map(Part::hostName)
-                                                .collect(Collectors.joining(","))),
-                        job.isOfSlurm() ? Stream.empty() : ofMpi)
-                .toList();
     }
 
     /** The holder must have its new namespaces already. */
-    void create(Agent holder, Job job) throws IOException {
+    void create(Agent holder, Job job, JobParticipant participant) throws IOException {
         Files.createDirectories(directory);
         holder.require("separating the part's mounts", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
         holder.call(Nr.UMASK, 0);
@@ -99,9 +90,7 @@ public record PartMounts(Path directory, Path shell) {
             bind(holder, UPSTREAM_RESOLVERS, "/etc/resolv.conf");
         }
         SHELLS.forEach(name -> replaceShell(holder, name));
-        if (job.isOfSlurm()) {
-            replaceSrun(holder);
-        }
+        participant.taskStarter().ifPresent(starter -> replaceStarter(holder, starter));
         showOwnDevices(holder);
     }
 
@@ -154,21 +143,17 @@ public record PartMounts(Path directory, Path shell) {
     }
 
     /** The real program may find its libraries beside its own directory. */
-    private void replaceSrun(Agent holder) throws IOException {
-        Path real = ChildProcesses.find("srun")
-                .orElseThrow(() -> new JobRefused(Obstacle.SLURM, "this node has no srun"))
-                .toRealPath();
-        try (InputStream script = Objects.requireNonNull(PartMounts.class.getResourceAsStream("srun.sh"))) {
-            write(holder, "bin/srun", 0755, new String(script.readAllBytes(), StandardCharsets.ISO_8859_1));
-        }
+    private void replaceStarter(Agent holder, JobParticipant.TaskStarter starter) {
+        String real = "real/bin/" + starter.name();
+        write(holder, "bin/" + starter.name(), 0755, starter.script());
         holder.require("creating a directory of the part", Nr.MKDIR, pathOf("real/bin"), 0755);
         holder.require(
-                "linking the libraries of srun",
+                "linking the libraries of " + starter.name(),
                 Nr.SYMLINK,
-                real.resolveSibling("../lib").toString(),
+                starter.program().resolveSibling("../lib").toString(),
                 pathOf("real/lib"));
-        write(holder, "real/bin/srun", 0755, "");
-        bind(holder, real.toString(), pathOf("real/bin/srun"));
-        bind(holder, pathOf("bin/srun"), real.toString());
+        write(holder, real, 0755, "");
+        bind(holder, starter.program().toString(), pathOf(real));
+        bind(holder, pathOf("bin/" + starter.name()), starter.program().toString());
     }
 }

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Part;
@@ -147,13 +148,13 @@ public final class PartNetworks {
     }
 
     /** Creates the network for a new copy of a part. It is closed, and no peer knows its route. */
-    public PartNetwork create(Job job, JobUser user, String moveId) throws IOException {
+    public PartNetwork create(Job job, JobUser user, String moveId, JobParticipant participant) throws IOException {
         Part here = describeNode();
         Part part = job.parts().get(job.position());
         try (Agent root = Agent.start(programs);
                 Agent holder = Agent.start(programs)) {
             NetworkNamespace namespace = enterNewNamespaces(holder, part);
-            mounts.create(holder, job);
+            mounts.create(holder, job, participant);
             PacketFilter.setClosed(namespace, true);
             int vni = createTunnel(holder, namespace, job, here);
             PartNetwork.addPeers(namespace, job);

@@ -87,12 +87,7 @@ final class PartStarts implements PartLauncher {
         Job job = withParts(planned, nodes);
         String secret = newSecret();
         PartNetwork network = create(job, owner);
-        int unusedPid = startProcess(
-                "script",
-                network,
-                owner,
-                Stream.concat(variablesOf(job, secret).stream(), variables.apply(job).stream())
-                        .toList());
+        int unusedPid = startProcess("script", network, owner, variablesOf(job, secret, variables.apply(job)));
         return startOthers(network, owner, new ProcessTerms(ProcessTerms.Kind.NORMAL, true, false), secret);
     }
 
@@ -141,7 +136,12 @@ final class PartStarts implements PartLauncher {
 
     private PartNetwork create(Job job, JobOwner owner) throws IOException {
         requireAccepted(job, owner.uid());
-        return context.networks().create(job, new JobUser(owner.uid(), owner.gid(), owner.groups()), "");
+        return context.networks()
+                .create(
+                        job,
+                        new JobUser(owner.uid(), owner.gid(), owner.groups()),
+                        "",
+                        context.home().participantOf(job));
     }
 
     JobMessage expect(JobMessage.ExpectFirstPart order) throws IOException {
@@ -175,7 +175,10 @@ final class PartStarts implements PartLauncher {
         begin(network, network.job().asFirstPart(command, network.job().parts()), pid);
         String secret = newSecret();
         List<String> warnings = startOthers(network, owner, terms, secret);
-        return Optional.of(new FirstPart(network.job(), variablesOf(network.job(), secret), warnings));
+        return Optional.of(new FirstPart(
+                network.job(),
+                variablesOf(network.job(), secret, context.networks().mounts().mpiVariables()),
+                warnings));
     }
 
     private String newSecret() {
@@ -184,8 +187,9 @@ final class PartStarts implements PartLauncher {
         return HexFormat.of().formatHex(bits);
     }
 
-    private List<String> variablesOf(Job job, String secret) {
-        return Stream.concat(context.networks().mounts().variables(job).stream(), Stream.of(secretVariable(secret)))
+    private List<String> variablesOf(Job job, String secret, List<String> ofLauncher) {
+        return Stream.of(context.networks().mounts().variables(job), List.of(secretVariable(secret)), ofLauncher)
+                .flatMap(List::stream)
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux.network;
 
+import static org.fulcrum.runtime.abi.SocketFlags.AF_BRIDGE;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_RAW;
@@ -61,7 +62,6 @@ public final class Devices implements AutoCloseable {
     private static final int NEIGHBOUR_VNI = 7;
     private static final int PERMANENT = 0x80;
     private static final int OF_DEVICE = 2;
-    private static final int AF_BRIDGE = 7;
     private static final int UP = 1;
     private static final int SIOCGIFINDEX = 0x8933;
     private static final int NAME_BYTES = 16;

@@ -9,6 +9,8 @@ import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_MAXSEG;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_WINDOW_CLAMP;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
@@ -35,7 +37,6 @@ import org.fulcrum.runtime.linux.sys.KernelException;
  */
 public record ListenQueue(NetworkNamespace namespace) {
     private static final int SEQUENCE_STEP = 65_537;
-    private static final int TCP_WINDOW_CLAMP = 10;
     private static final int MAX_POLLS = 500;
     private static final long POLL_NANOS = 1_000_000;
     private static final String LOOPBACK = "lo";
@@ -104,7 +105,7 @@ public record ListenQueue(NetworkNamespace namespace) {
         TcpRepair.setSequence(client, TcpRepair.SEND_QUEUE, first);
         TcpRepair.bind(client, state.peerAddress());
         TcpRepair.end(client);
-        TcpRepair.set(client, TcpRepair.TCP_MAXSEG, state.terms().segmentBytes());
+        TcpRepair.set(client, TCP_MAXSEG, state.terms().segmentBytes());
         TcpRepair.setBuffers(client, in.bytes().length + (1 << 20), 1 << 29);
         TcpRepair.set(
                 client, TCP_WINDOW_CLAMP, 0xffff << (state.terms().scales() & 0xf)); // decides the scale of the window

@@ -206,8 +206,8 @@ public final class SlurmJobs implements AutoCloseable {
         Optional<String> job = ticket.filter(Ticket::isOpen).map(Ticket::job);
         if (job.isEmpty()) {
             job = context.jobs().storedJobs().stream()
-                    .filter(found -> found.slurmId().equals(slurmId) && found.uid() == uid)
-                    .map(found -> Job.wholeId(found.id()))
+                    .filter(found -> found.slurmId().equals(slurmId) && found.uid() == uid && found.position() == 0)
+                    .map(Job::id)
                     .findFirst();
         }
         if (job.isEmpty() && ticket.isPresent()) {

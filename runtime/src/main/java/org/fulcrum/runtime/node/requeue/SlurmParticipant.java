@@ -18,12 +18,16 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
+import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.JobGroups;
 
 /** Slurm in the move of one job, on one node. The job's processes live in the control groups of its allocation. */
@@ -153,5 +157,12 @@ final class SlurmParticipant implements JobParticipant {
         }
         proxy.admit(firstPid);
         proxy.shareProcessors(firstPid);
+    }
+
+    @Override
+    public Optional<TaskStarter> taskStarter() throws IOException {
+        Path srun =
+                ChildProcesses.find("srun").orElseThrow(() -> new JobRefused(Obstacle.SLURM, self + " has no srun"));
+        return Optional.of(new TaskStarter(srun.toRealPath(), "srun", InnerSlurm.script()));
     }
 }
