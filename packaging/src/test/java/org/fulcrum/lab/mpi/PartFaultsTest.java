@@ -184,7 +184,7 @@ class PartFaultsTest {
     @Test
     void killEndsAllParts() throws IOException {
         try (PartsJob job = startStream()) {
-            job.order("kill", "--job", job.id()).requireSuccess();
+            job.order("kill", job.id()).requireSuccess();
 
             assertEquals(128 + 15, job.order("wait", job.id()).status());
         }
