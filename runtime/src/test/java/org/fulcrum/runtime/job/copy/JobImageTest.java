@@ -25,6 +25,7 @@ import org.fulcrum.runtime.job.holding.FileWatcher;
 import org.fulcrum.runtime.job.holding.FreedStream;
 import org.fulcrum.runtime.job.holding.Holding;
 import org.fulcrum.runtime.job.holding.OpenFile;
+import org.fulcrum.runtime.job.holding.PartConnection;
 import org.fulcrum.runtime.job.holding.PidDescriptor;
 import org.fulcrum.runtime.job.holding.PipeEnd;
 import org.fulcrum.runtime.job.holding.ProcessFile;
@@ -140,11 +141,11 @@ class JobImageTest {
                         "os.waitpid(child, 0)[1] >> 8 == 9"));
     }
 
-    /** The streams of a caller need a node; JobStreamsTest has them. */
+    /** The streams of a caller need a node; JobStreamsTest has them. PartsTest has the connections between parts. */
     @Test
     void eachKindHasACase() {
         assertEquals(
-                Set.of(FreedStream.class, RelayedStream.class),
+                Set.of(FreedStream.class, RelayedStream.class, PartConnection.class),
                 Stream.of(Holding.class, IpcObject.class)
                         .flatMap(kinds -> Stream.of(kinds.getPermittedSubclasses()))
                         .filter(kind -> cases().stream().noneMatch(one -> one.kind() == kind))
