@@ -65,8 +65,10 @@ class PartProgramsTest {
     @EnumSource
     void plainMpirunOutlivesBothFirstNodes(Mpi mpi) throws IOException {
         assumeTrue(mpi.isAvailable(), mpi + " requires micromamba");
-        String launcher =
-                mpi.command("mpirun") + (mpi.name().startsWith("OPEN") ? " --map-by node" : " -ppn 1") + " -n 2";
+        // With UCX over TCP, these releases stall at the end of the program, also without Fulcrum.
+        String library = mpi == Mpi.NEW_MPICH || mpi == Mpi.MPICH_5 ? "MPIR_CVAR_CH4_NETMOD=ofi " : "";
+        String launcher = library + mpi.command("mpirun")
+                + (mpi.name().startsWith("OPEN") ? " --map-by node" : " -ppn 1") + " -n 2";
         try (PartsJob job = new PartsJob(lab, "n4", "--nodes n1,n2", PartsJob.exchange(launcher, mpi.installIn(lab)))) {
             job.awaitText("err", "exchange:");
             giveUp(job, "n1", "n2");

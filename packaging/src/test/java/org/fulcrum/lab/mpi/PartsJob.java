@@ -67,14 +67,11 @@ final class PartsJob implements AutoCloseable {
         id = listed("name", name).orElseThrow().get("id").getAsString();
     }
 
-    /**
-     * Returns a script that runs {@code exchange} with a launcher, until the file {@code go} exists. All ranks get the
-     * signal for the end, because MPICH hangs if only one does.
-     */
+    /** Returns a script that runs {@code exchange} with a launcher, until the file {@code go} exists. */
     static String exchange(String launcher, Path programs) throws IOException {
         Files.setPosixFilePermissions(programs, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return "(until [ -e go ]; do sleep 0.2; done; pkill -USR1 -x exchange; [ -z \"$FULCRUM_NODES\" ] || ssh -n n2 pkill -USR1 -x exchange) &\n"
-                + launcher + " " + programs.resolve("exchange") + " --messages " + MpiLab.MANY_MESSAGES + "\n";
+        return "(until [ -e go ]; do sleep 0.2; done; pkill -USR1 -x exchange) &\n" + launcher + " "
+                + programs.resolve("exchange") + " --messages " + MpiLab.MANY_MESSAGES + "\n";
     }
 
     String id() {
