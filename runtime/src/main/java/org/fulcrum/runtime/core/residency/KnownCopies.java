@@ -3,8 +3,8 @@ package org.fulcrum.runtime.core.residency;
 import java.util.Set;
 
 /**
- * What one part of a job has stored about the copies of another part (decision 30). A part exchanges packets only with
- * the copy whose route it has stored last.
+ * The copies of another part that one part of a job has stored (decision 30). A part exchanges packets only with the
+ * copy whose route it has stored last.
  *
  * <p>After a peer has talked to a new copy, the old copy would corrupt their connections. So an administrator can
  * resume the old copy only after all peers have agreed to skip the new one.

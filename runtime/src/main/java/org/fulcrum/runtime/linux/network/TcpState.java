@@ -32,7 +32,7 @@ public record TcpState(
             @Numbered(5) int bufferBytes) {}
 
     /**
-     * What the two ends have agreed on.
+     * The terms on which the two ends have agreed.
      *
      * @param options {@code tcpi_options} of TCP_INFO
      * @param scales the shift of the peer's window in the low 4 bits, and that of the own window in the next 4

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCause;
@@ -20,7 +19,6 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.PartResults;
 import org.fulcrum.runtime.job.move.JobMoves;
-import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.requeue.LocalJobs;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -142,26 +140,16 @@ record JobsForSlurm(
                 .findFirst()
                 .orElseThrow(() -> new OperatorException(
                         "not-now", "the first part of job " + order.job() + " does not run now; try again"));
-        return await(send(leader, order));
+        return SiteJobs.await(send(leader, order));
     }
 
     @Override
     public MoveResult askAll(List<String> nodes, JobRequest.StoreParts order) throws OperatorException {
-        return await(PartResults.together(
+        return SiteJobs.await(PartResults.together(
                 nodes.stream().map(node -> send(node, order)).toList()));
     }
 
     private CompletableFuture<MoveResult> send(String node, JobRequest order) {
         return site.membership().controlPlane().requests().moveJob(node, order, Caller.runtimeOf(self));
-    }
-
-    private static MoveResult await(CompletableFuture<MoveResult> result) throws OperatorException {
-        try {
-            return result.join();
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof OperatorException known
-                    ? known
-                    : new OperatorException("internal", Failures.describe(failed));
-        }
     }
 }

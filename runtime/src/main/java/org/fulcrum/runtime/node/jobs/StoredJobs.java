@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -248,21 +247,14 @@ record StoredJobs(
     }
 
     private MoveResult ask(String node, JobRequest.Resume request, Caller caller) throws OperatorException {
-        try {
-            return site.membership()
-                    .controlPlane()
-                    .requests()
-                    .moveJob(
-                            node,
-                            new JobRequest.Resume(
-                                    request.job(), node, request.acceptsChangedFiles(), request.allowsCpuMismatch()),
-                            caller)
-                    .join();
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof OperatorException known
-                    ? known
-                    : new OperatorException("internal", Failures.describe(failed));
-        }
+        return SiteJobs.await(site.membership()
+                .controlPlane()
+                .requests()
+                .moveJob(
+                        node,
+                        new JobRequest.Resume(
+                                request.job(), node, request.acceptsChangedFiles(), request.allowsCpuMismatch()),
+                        caller));
     }
 
     /** Returns the name of this node. */
