@@ -29,28 +29,44 @@ enter_directory() {
   flock 9
 }
 
-start_node() { # NAME
-  [ ! -e slurm.conf ] || return 0
+write_settings() {
   mkdir -p spool state
   printf '%s\n' "$FULCRUM_SLURM_GROUPS" >cgroup.conf
   printf '%s\n' "$FULCRUM_SLURM_SETTINGS" >slurm.conf
+}
+
+start_node() { # NAME
+  [ ! -e node ] || return 0
+  [ -e slurm.conf ] || write_settings
+  : >node
   stepd=$(PATH=$FULCRUM_SLURM_PATH command -v slurmstepd)
   inner setsid -f slurmd -D -N "$1" ${stepd:+-d "$stepd"}
+}
+
+# Steps use the oldest protocol for a node that has not registered yet. Their tasks then lose all output.
+await_registrations() {
+  tries=0
+  until inner sh -c 'sinfo --noheader --Node --format=%v >versions' && ! grep -qv '^[0-9]' versions; do
+    [ $((tries += 1)) -lt 2000 ] || fail "a slurmd does not register: $(tail -n 3 log)"
+    sleep 0.05
+  done
 }
 
 start_cluster() {
   [ ! -e ready ] || return 0
   [ ! -e slurm.conf ] || fail "$(tail -n 3 log)"
-  start_node "${FULCRUM_SLURM_NODES%% *}"
+  write_settings
   inner setsid -f slurmctld -D -c
-  for node in $FULCRUM_SLURM_NODES; do
-    [ "$node" = "${FULCRUM_SLURM_NODES%% *}" ] || on_node "$node" --fulcrum-node "$node" &
-  done
-  wait
   tries=0
   until inner sinfo; do
     [ $((tries += 1)) -lt 10 ] || fail "$(tail -n 3 log)"
   done
+  for node in $FULCRUM_SLURM_NODES; do
+    [ "$node" = "${FULCRUM_SLURM_NODES%% *}" ] || on_node "$node" --fulcrum-node "$node" &
+  done
+  start_node "${FULCRUM_SLURM_NODES%% *}"
+  wait
+  await_registrations
   inner salloc --no-shell --exclusive --immediate=100 --nodes "$(echo "$FULCRUM_SLURM_NODES" | wc -w)" \
     --job-name "${SLURM_JOB_NAME:-job}" || fail "$(tail -n 3 log)"
   : >ready
