@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.mailbox;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -27,7 +28,13 @@ final class IncomingMail {
 
     /** Receives messages for one receiver from a stream, until the stream ends. */
     void receive(SocketBytes stream, Address receiver, Path file, Connections connections) throws IOException {
-        Hello hello = CarrierFrames.readHello(stream);
+        Hello hello;
+        try {
+            hello = CarrierFrames.readHello(stream);
+        } catch (EOFException unused) {
+            LOG.debug("a sender has not taken its connection to {}", receiver); // it has moved or ended meanwhile
+            return;
+        }
         if (!hello.receiver().equals(receiver)) {
             throw new IOException("a stream for " + receiver + " is used for " + hello.receiver());
         }
