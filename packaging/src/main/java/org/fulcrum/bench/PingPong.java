@@ -101,10 +101,11 @@ final class PingPong {
     }
 
     private static void moveRanks(MpiJob job, List<String> targets) throws IOException, InterruptedException {
-        while (job.ranks().size() < 2 && !job.hasEnded()) {
-            Thread.sleep(POLL_INTERVAL_MILLIS);
-        }
         List<JsonObject> ranks = job.ranks();
+        while (ranks.size() < 2 && !job.hasEnded()) {
+            Thread.sleep(POLL_INTERVAL_MILLIS);
+            ranks = job.ranks();
+        }
         if (ranks.size() < 2) {
             throw new IOException(
                     "the job ended before its ranks started: " + job.end().errors());
