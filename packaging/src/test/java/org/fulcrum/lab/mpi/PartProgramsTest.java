@@ -1,5 +1,6 @@
 package org.fulcrum.lab.mpi;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -89,23 +90,30 @@ class PartProgramsTest {
         }
     }
 
-    @Test
-    void jobWithOneHomeAndRanksOnThreeNodesOutlivesTwoHomes() throws IOException {
-        try (PartsJob job = new PartsJob(
-                lab,
-                "n4",
-                "--home here",
-                PartsJob.exchange("fulcrum mpirun --oversubscribe -n 3", Mpi.OPEN_MPI_4.installIn(lab)))) {
+    /** The rank on n3 stays there, and the rank on n2 comes home for the move to n2. */
+    @ParameterizedTest
+    @EnumSource(names = {"OPEN_MPI_4", "MPICH"})
+    void jobWithOneHomeAndRanksOnThreeNodesOutlivesTwoHomes(Mpi mpi) throws IOException {
+        String launcher = "FULCRUM_MPIRUN=" + mpi.command("mpirun") + " fulcrum mpirun -n 3";
+        try (PartsJob job = new PartsJob(lab, "n4", "--home here", PartsJob.exchange(launcher, mpi.installIn(lab)))) {
             job.awaitText("err", "exchange:");
-            List<String> ranks = lab.exec("n1", "pgrep", "-x", "exchange")
-                    .requireSuccess()
-                    .lines()
-                    .toList();
+            List<String> ranks = ranksOn("n1");
             job.order("migrate", "n1:" + ranks.get(1), "n2").requireSuccess();
             job.order("migrate", "n1:" + ranks.get(2), "n3").requireSuccess();
+            List<String> body = ranksOn("n3");
             job.move("", "n2");
-            giveUp(job, "n1", "n2");
+            giveUp(job, "n1");
+            job.move("", "n4");
+            giveUp(job, "n2");
+            assertEquals(body, ranksOn("n3"));
             assertAllMessagesArrive(job);
         }
+    }
+
+    private List<String> ranksOn(String node) {
+        return lab.exec(node, "pgrep", "-x", "exchange")
+                .requireSuccess()
+                .lines()
+                .toList();
     }
 }

@@ -49,6 +49,7 @@ final class BodyConstruction implements PrecopyReceiver.Target {
     private final AdmittedGuest admitted;
     private final MemoryPromises.Promise promise;
     private final BodyFiles files = new BodyFiles();
+    private volatile ProcessKey key;
     private volatile @Nullable GuestGroup group;
     private volatile @Nullable UserFiles userFiles;
     private volatile @Nullable Body body;
@@ -74,13 +75,25 @@ final class BodyConstruction implements PrecopyReceiver.Target {
         this.promise = promise;
         this.host = host;
         this.admitted = admitted;
+        key = admitted.key();
         this.commands = commands;
         this.reattachToken = reattachToken;
     }
 
     /** Returns the process to which the body belongs. */
     ProcessKey key() {
-        return admitted.key();
+        return key;
+    }
+
+    /** Gives the body the key of its new deputy. */
+    void changeKey(ProcessKey next) {
+        key = next;
+        mail().changeKey(next);
+    }
+
+    /** Returns the site of the home node. */
+    String site() {
+        return admitted.site();
     }
 
     /** Returns the pid of the body in this node's PID namespace, or 0 if the body does not exist yet. */

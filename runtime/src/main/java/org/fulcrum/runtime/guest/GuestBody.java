@@ -11,6 +11,7 @@ import org.fulcrum.runtime.guest.link.CommandQueue;
 import org.fulcrum.runtime.guest.link.ExitReport;
 import org.fulcrum.runtime.guest.link.HomeLink;
 import org.fulcrum.runtime.guest.link.LinkedBody;
+import org.fulcrum.runtime.guest.link.NextHome;
 import org.fulcrum.runtime.guest.marshal.CallMarshal;
 import org.fulcrum.runtime.guest.pending.CallMeter;
 import org.fulcrum.runtime.guest.pending.PendingCalls;
@@ -24,6 +25,7 @@ import org.fulcrum.runtime.linux.body.Notifications;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.state.ResourceLimits;
+import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.HomecomingCause;
@@ -144,6 +146,13 @@ public final class GuestBody implements LinkedBody {
                 home.requests().noteFailure(System.nanoTime());
                 commands.enqueue("resume", command, () -> capture.thaw(command, body(), session(), stops));
             }
+            case Frames.OFFER_BODY -> {
+                String node = Wire.text(stream.payload());
+                commands.enqueue(
+                        "offer of the body",
+                        command,
+                        () -> command.answer(Frames.BODY_OFFERED, Wire.text(home.offerTo(construction.site(), node))));
+            }
             case Frames.RELEASE -> close();
             case Frames.CALL_RESULT -> session().results().handleResult(stream);
             case Frames.POLLS_OUTDATED -> session().emptyPolls().clear();
@@ -215,7 +224,6 @@ public final class GuestBody implements LinkedBody {
                         .threads()
                         .forEach(t -> threads.add(t, b.process().hostTid(t))));
         BodyContext context = new BodyContext(
-                key(),
                 construction.isOfOtherSite(),
                 b,
                 threads,
@@ -259,6 +267,22 @@ public final class GuestBody implements LinkedBody {
         });
         Objects.requireNonNull(loop).open(); // the home node accepts no calls before it has received RUNNING
         construction.markArrived();
+        host.reportChange();
+    }
+
+    @Override
+    public byte[] vdso() {
+        return body().homeVdso().bytes();
+    }
+
+    @Override
+    public void changeHome(NextHome.Claim deputy) {
+        LOG.info(LogEvent.HOME_RECONNECTED, "guest {} is now {}, because its job has moved", key(), deputy.key());
+        construction.changeKey(deputy.key());
+        session().signals().restartNumbers();
+        if (!Clocks.hasRawLead(deputy.rawLeadNanos())) {
+            body().keepRawClock();
+        }
         host.reportChange();
     }
 

@@ -24,8 +24,13 @@ public record JobMailboxes(Mailboxes mailboxes, JobUser user) {
         return mailboxes.owners().keyOf(pid);
     }
 
-    /** Returns whether a mapping of a process is its own mailbox. */
+    /**
+     * Returns whether a mapping of a process is its own mailbox. A deputy has none, because its body has the mailbox.
+     */
     public boolean isOwn(int pid, Vma mapping) {
+        if (Mailboxes.isHidden(mapping)) {
+            return false;
+        }
         MailOwners.addressOf(mapping)
                 .filter(address -> address.pid() == PidNamespace.innerId(pid))
                 .ifPresent(address -> mailboxes.findOwner(mailboxes.file(address, user.uid())));

@@ -108,6 +108,11 @@ public final class MailOwners {
         }
     }
 
+    /** Returns the address that a guest has brought or announced. */
+    Optional<Address> addressOfGuest(ProcessKey key) {
+        return Optional.ofNullable(byKey.getOrDefault(key, plainGuests.get(key)));
+    }
+
     void addGuest(ProcessKey key, Address address) {
         (names(address, key) ? plainGuests : byKey).put(key, address);
     }

@@ -22,11 +22,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.postal.mailbox.MailboxException;
 import org.fulcrum.postal.mailbox.MailboxMemory;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.sys.HostUser;
 import org.fulcrum.runtime.linux.sys.HostUsers;
@@ -156,8 +158,8 @@ public final class Mailboxes {
     }
 
     /** Returns an object that translates the mailbox paths of a process. */
-    public MailPaths mailPaths(ProcessKey key, int homeUid, HostUser owner) {
-        return new MailPaths(directory, homeUid, owner, address -> owners.isOwn(key, address));
+    public MailPaths mailPaths(Supplier<ProcessKey> key, int homeUid, HostUser owner) {
+        return new MailPaths(directory, homeUid, owner, address -> owners.isOwn(key.get(), address));
     }
 
     private static void chown(Path file, int uid, int gid) throws IOException {
@@ -192,8 +194,14 @@ public final class Mailboxes {
         owners.addGuest(key, address);
     }
 
-    /** Of all mailboxes, an image has only that of its own process. */
-    private void assign(ProcessKey key, int uid, ProcessImage image) throws IOException {
+    /** Stores the address of a guest's mailbox under another key, because the guest has a new home node. */
+    public void changeGuestKey(ProcessKey former, ProcessKey next) {
+        owners.addressOfGuest(former).ifPresent(address -> owners.addGuest(next, address));
+        owners.remove(former);
+    }
+
+    /** Stores the address of a process's mailbox. Of all mailboxes, an image has only that of its own process. */
+    public void assign(ProcessKey key, int uid, ProcessImage image) throws IOException {
         Optional<Address> address = image.mappings().stream()
                 .flatMap(v -> MailOwners.addressOf(v).stream())
                 .min(Comparator.comparing(found -> !owners.isOwn(key, found)));
@@ -416,6 +424,10 @@ public final class Mailboxes {
                         .forEach(this::remove);
             }
         }
+    }
+
+    static boolean isHidden(Vma mapping) {
+        return FileCalls.name(mapping.path()).startsWith(HIDDEN_PREFIX);
     }
 
     private static String visibleName(Path file) {

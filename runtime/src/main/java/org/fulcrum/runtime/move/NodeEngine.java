@@ -52,6 +52,7 @@ import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.MoveEstimate;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.move.steps.DeputyChanges;
 import org.fulcrum.runtime.move.steps.Examination;
 import org.fulcrum.runtime.move.steps.FaultPoints;
 import org.fulcrum.runtime.move.steps.FileComparisons;
@@ -138,6 +139,7 @@ public final class NodeEngine implements Engine {
                 processes,
                 estimate,
                 activities,
+                new DeputyChanges(context, processes, recovery),
                 pid -> move(
                         pid, settings.nodeName(), MoveOrder.PLAIN, processes.isPrivileged(pid), MoveCause.HOMECOMING));
         recovery.run(); // a recovered body may ask to come home at once, which needs the performer

@@ -113,6 +113,11 @@ public record ProcessImage(
                         threads.stream().map(t -> t.withPending(List.of())).toList());
     }
 
+    /** Returns only the place of the scratch region, without any thread. */
+    public ProcessImage scratchOnly() {
+        return threadsOnly().withSignalsAndThreads(List.of(), List.of());
+    }
+
     /** Returns a copy with other signals that are pending for the process, and with other threads. */
     public ProcessImage withSignalsAndThreads(List<byte[]> signals, List<ThreadImage> newThreads) {
         return with(newThreads, mappings, signals, timers, openMemory, settings);

@@ -69,6 +69,12 @@ public final class Frames {
     /** Home to host: the outline of the running program, so that the body gets files and threads before the pause. */
     public static final int OUTLINE = 26;
 
+    /** Home to host: the job of the frozen body moves to the node with this name. That node may claim the body. */
+    public static final int OFFER_BODY = 27;
+
+    /** Next home to host: the pid of the body's new deputy, and the lead of that node's raw clock. */
+    public static final int CLAIM_BODY = 28;
+
     /** Host to home: the empty body is ready. Contains the paths of the files that the host lacks. */
     public static final int PREPARED = 40;
 
@@ -144,6 +150,11 @@ public final class Frames {
     /** Host to home: the answer to {@link #OUTLINE}. */
     public static final int OUTLINED = 62;
 
+    /**
+     * Host to home: the answer to {@link #OFFER_BODY} and {@link #CLAIM_BODY}. Contains the token for the next step.
+     */
+    public static final int BODY_OFFERED = 63;
+
     /** Host to home: the program has read bytes of {@link #READ_AHEAD}, so the offset of the file must advance. */
     public static final int FILE_OFFSET = 70;
 
@@ -170,6 +181,9 @@ public final class Frames {
 
     /** Purpose of a connection: pages of a program that still runs. One move may have several such connections. */
     public static final int PURPOSE_PRECOPY = 8;
+
+    /** Purpose of a connection: the next home of a job claims a body. */
+    public static final int PURPOSE_CLAIM = 9;
 
     private Frames() {}
 }

@@ -35,22 +35,28 @@ public final class Wire {
     }
 
     /**
-     * The first answer of a host to a restarted home.
+     * The payload of REATTACHED.
      *
-     * @param frozen whether the body is frozen
-     * @param protocol version of the protocol in which the host serves the body
+     * @param protocol the version in which the host serves the body
+     * @param vdso the vdso that the program expects; a host before release 0.3 sends none
      */
-    public record Reattached(boolean frozen, int protocol) {}
+    public record Reattached(boolean frozen, int protocol, byte[] vdso) {}
 
     /** Encodes the payload of REATTACHED. */
     public static byte[] reattached(Reattached answer) {
-        return writer().putBoolean(answer.frozen()).putU8(answer.protocol()).payload();
+        return writer().putBoolean(answer.frozen())
+                .putU8(answer.protocol())
+                .putBytes(answer.vdso())
+                .payload();
     }
 
     /** Decodes the payload of REATTACHED. A host of release 0.1 sends no version. */
     public static Reattached reattached(byte[] payload) throws FrameException {
         FrameReader r = new FrameReader(payload);
-        return new Reattached(r.bool(), r.remaining() > 0 ? r.u8() : Release01Frames.PROTOCOL);
+        return new Reattached(
+                r.bool(),
+                r.remaining() > 0 ? r.u8() : Release01Frames.PROTOCOL,
+                r.remaining() > 0 ? r.bytes(payload.length) : new byte[0]);
     }
 
     /** Encodes one text, of which at most 2,000 characters are kept. */

@@ -153,7 +153,7 @@ class MailboxesTest {
     void bodyCanOpenOnlyMailboxesOfItsUser() throws Exception {
         Path file = userDirectory.resolve(OWNER.fileName());
         MailFixture.createFile(file, OWNER);
-        MailPaths paths = mailboxes.mailPaths(KEY, USER, new HostUser(USER, USER));
+        MailPaths paths = mailboxes.mailPaths(() -> KEY, USER, new HostUser(USER, USER));
         MailboxFile found = paths.file("/run/fulcrum/dicom/65534/n2:4711:99").orElseThrow();
         assertEquals(file, found.path());
         long fd = found.open(2);
@@ -179,7 +179,7 @@ class MailboxesTest {
 
     @Test
     void bodyCanNameOnlyItsOwnConnections() {
-        MailPaths paths = mailboxes.mailPaths(KEY, USER, new HostUser(USER, USER));
+        MailPaths paths = mailboxes.mailPaths(() -> KEY, USER, new HostUser(USER, USER));
         for (String name : List.of("n2:4711:99.i0", "n2:4711:99.o383", "n2:4711:99.epoll")) {
             assertEquals(Optional.of(name), paths.connection("/run/fulcrum/dicom/65534/" + name));
         }

@@ -101,7 +101,7 @@ class PostOfficeTest {
                 MailboxLocation.Code.UNKNOWN,
                 node.ask("b", new MailboxQuery(SENDER, RECEIVER, "partner", USER, asker))
                         .code());
-        MailPaths paths = node.mailboxes.mailPaths(new ProcessKey("p1", 10), USER, guest);
+        MailPaths paths = node.mailboxes.mailPaths(() -> new ProcessKey("p1", 10), USER, guest);
         assertEquals(
                 -Errno.ENOENT,
                 paths.file(node.file(RECEIVER).toString()).orElseThrow().open(0));

@@ -34,6 +34,8 @@ public final class HostedBody {
         NOTHING
     }
 
+    private static final long NO_LINE = Long.MIN_VALUE;
+
     private volatile State state = State.BUILDING;
     private long line;
     private boolean connected = true;
@@ -118,6 +120,22 @@ public final class HostedBody {
         }
         line = newLine;
         connected = true;
+        return true;
+    }
+
+    /**
+     * Gives the frozen body to another home node. All lines of the former home become invalid. The clock of the new
+     * home has no relation to their numbers, so its first line may have any number.
+     *
+     * @param stopsAtOffer the value of {@link #stopCount()} when the former home offered the body
+     * @return false if the body has resumed or ended since the offer
+     */
+    public synchronized boolean changeHome(int stopsAtOffer) {
+        if (state != State.FROZEN || stopsAtOffer != stopCount) {
+            return false;
+        }
+        line = NO_LINE;
+        connected = false;
         return true;
     }
 

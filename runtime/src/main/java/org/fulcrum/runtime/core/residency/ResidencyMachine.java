@@ -28,7 +28,7 @@ public final class ResidencyMachine {
         MOVING_ON,
         /** The process is moving from its host to its home node. */
         RETURNING,
-        /** The process is away, and a restarted runtime has not reached its host yet. */
+        /** The process is away, and a restarted runtime has not reached its host yet, or its job is moving. */
         RECONNECTING,
         /** The only live copy of the process is lost. */
         LOST,
@@ -190,6 +190,20 @@ public final class ResidencyMachine {
             storedMessages.add(message);
         }
         return state == State.AWAY;
+    }
+
+    /**
+     * Begins to give up the stream to the host, while the live copy stays there. {@link #endMove} ends this state.
+     *
+     * @return false unless the process was away, and not moving
+     */
+    public boolean beginReconnect() {
+        if (state != State.AWAY) {
+            return false;
+        }
+        state = State.RECONNECTING;
+        target = node;
+        return true;
     }
 
     /** Returns whether the live copy has asked for its home node, and no homecoming has begun since. */

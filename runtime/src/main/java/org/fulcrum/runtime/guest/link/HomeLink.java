@@ -1,11 +1,13 @@
 package org.fulcrum.runtime.guest.link;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.marshal.CallMarshal;
 import org.fulcrum.runtime.guest.marshal.LargeTransfer;
@@ -43,6 +45,11 @@ public final class HomeLink {
     private volatile FrameStream stream;
     private volatile StreamReader reader;
 
+    /** The present home node, if the job of the body has moved. */
+    private Optional<NextHome> laterHome = Optional.empty();
+
+    private Optional<NextHome> offeredTo = Optional.empty();
+
     /** Creates the connection with its first stream. */
     public HomeLink(LinkedBody guest, HostedBody residency, StreamServer server, FrameStream first) {
         this.guest = guest;
@@ -50,7 +57,8 @@ public final class HomeLink {
         this.server = server;
         stream = first;
         reader = reader(first, FIRST_CONNECTION);
-        token = server.issueLastingToken(Frames.PURPOSE_REATTACH, server.holderAt(first), this::reattach);
+        token = server.issueLastingToken(
+                Frames.PURPOSE_REATTACH, server.holderAt(first), next -> reattach(Optional.empty(), next));
     }
 
     private StreamReader reader(FrameStream source, long connectionNumber) {
@@ -110,6 +118,41 @@ public final class HomeLink {
     /** Returns the token with which a restarted home node can reconnect. */
     public String token() {
         return token;
+    }
+
+    /** Returns the process to which the body belongs. */
+    public ProcessKey key() {
+        return guest.key();
+    }
+
+    /**
+     * Lets another node of the site become the home of the frozen body. The offer ends when the body resumes.
+     *
+     * @return the token with which that node can claim the body
+     */
+    public synchronized String offerTo(String site, String node) throws IOException {
+        if (!residency.isFrozen()) {
+            throw new IOException("the body is not frozen");
+        }
+        offeredTo.ifPresent(NextHome::close);
+        NextHome next = new NextHome(
+                server, site, node, residency.stopCount(), (from, opened) -> reattach(Optional.of(from), opened));
+        offeredTo = Optional.of(next);
+        return next.claimToken();
+    }
+
+    private synchronized void changeHome(Optional<NextHome> next) throws IOException {
+        if (next.isEmpty()
+                || !next.equals(offeredTo)
+                || !residency.changeHome(next.get().stopsAtOffer())) {
+            throw new IOException("the body has ended, or has another home node");
+        }
+        server.revokeToken(token);
+        laterHome.ifPresent(NextHome::close);
+        laterHome = next;
+        offeredTo = Optional.empty();
+        readAhead.forgetOffset();
+        guest.changeHome(next.get().claim());
     }
 
     /** Returns the reader of the current stream. */
@@ -178,10 +221,14 @@ public final class HomeLink {
         guest.reconnectTimedOut(lostConnection);
     }
 
-    /** Accepts a new stream from the restarted home node and reads it. Runs on the new stream's thread. */
-    private void reattach(FrameStream newStream) throws IOException {
+    /**
+     * Accepts a new stream from a restarted or new home node, and reads it. Runs on the new stream's thread.
+     *
+     * @param from empty for the node that has sent the body
+     */
+    private void reattach(Optional<NextHome> from, FrameStream newStream) throws IOException {
         long connectionNumber = newStream.sequence();
-        StreamReader newReader = replaceStream(newStream, connectionNumber);
+        StreamReader newReader = replaceStream(from, newStream, connectionNumber);
         guest.lineBroke();
         LOG.info(LogEvent.HOME_RECONNECTED, "home node of guest {} reconnected", guest.key());
         guest.resendAfterReconnect();
@@ -192,7 +239,11 @@ public final class HomeLink {
      * Replaces the current stream. If two new streams arrive at the same time, the stream with the higher number
      * remains.
      */
-    private synchronized StreamReader replaceStream(FrameStream newStream, long connectionNumber) throws IOException {
+    private synchronized StreamReader replaceStream(
+            Optional<NextHome> from, FrameStream newStream, long connectionNumber) throws IOException {
+        if (!from.equals(laterHome)) {
+            changeHome(from);
+        }
         if (!residency.reattach(connectionNumber)) {
             throw new IOException("the body has ended, or its home node has a newer connection to it");
         }
@@ -203,7 +254,8 @@ public final class HomeLink {
             newStream.send(
                     Frames.REATTACHED,
                     0,
-                    Wire.reattached(new Wire.Reattached(residency.isFrozen(), NodeRelease.CURRENT.maxProtocol())));
+                    Wire.reattached(new Wire.Reattached(
+                            residency.isFrozen(), NodeRelease.CURRENT.maxProtocol(), guest.vdso())));
         } catch (IOException e) {
             // The reader of this stream gets the same error.
             LOG.debug("no REATTACHED sent for guest {}: {}", guest.key(), e.getMessage());
@@ -287,6 +339,8 @@ public final class HomeLink {
     /** Closes the connection. The home node cannot reconnect afterwards. */
     public synchronized void close() {
         server.revokeToken(token);
+        laterHome.ifPresent(NextHome::close);
+        offeredTo.ifPresent(NextHome::close);
         stream.cut();
         reader.end();
     }

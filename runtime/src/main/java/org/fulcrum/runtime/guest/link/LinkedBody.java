@@ -19,6 +19,12 @@ public interface LinkedBody {
      */
     void handleFrame(FrameStream stream, long connectionNumber) throws IOException;
 
+    /** Returns the vdso that the program expects. */
+    byte[] vdso();
+
+    /** Makes the frozen body that of another deputy. Must not wait for the body's threads. */
+    void changeHome(NextHome.Claim deputy);
+
     /** Repeats all information that the home node may have missed before it reconnected. */
     void resendAfterReconnect();
 

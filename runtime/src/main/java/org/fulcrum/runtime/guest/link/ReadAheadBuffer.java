@@ -176,6 +176,12 @@ public final class ReadAheadBuffer {
         }
     }
 
+    /** Ends the repeated reports of the offset. A new home node has got that offset with the file. */
+    synchronized void forgetOffset() {
+        consumed = 0;
+        dropUnread();
+    }
+
     /** Frees the memory of bytes that have expired. */
     synchronized void shrink() {
         if (hasExpired()) {

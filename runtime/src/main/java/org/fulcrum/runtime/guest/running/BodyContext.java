@@ -17,7 +17,6 @@ import org.fulcrum.runtime.platform.HomecomingCause;
 /**
  * Objects that all parts of a running body share.
  *
- * @param key process to which the body belongs
  * @param ofOtherSite whether the home node belongs to another site
  * @param body the body's process on this node
  * @param threads tids of the body's threads
@@ -29,7 +28,6 @@ import org.fulcrum.runtime.platform.HomecomingCause;
  * @param exitReport reports the end of the body to the home node
  */
 public record BodyContext(
-        ProcessKey key,
         boolean ofOtherSite,
         Body body,
         ThreadIds threads,
@@ -40,6 +38,11 @@ public record BodyContext(
         CallMeter meter,
         ExitReport exitReport) {
     private static final int MAX_PATH_BYTES = 4096;
+
+    /** Returns the process to which the body belongs. The key changes when the job of the process moves. */
+    ProcessKey key() {
+        return home.key();
+    }
 
     /**
      * Brings the program home for a call that can only be made there. The calling thread waits until the body is

@@ -23,7 +23,7 @@ public final class GuestMail {
     private static final String EPOLL_SUFFIX = ".epoll";
 
     private final Mailboxes mailboxes;
-    private final ProcessKey key;
+    private volatile ProcessKey key;
     private final int uid;
     private final int gid;
     private final MailPaths paths;
@@ -53,7 +53,7 @@ public final class GuestMail {
         this.key = key;
         uid = owner.uid();
         gid = owner.gid();
-        paths = mailboxes.mailPaths(key, homeUid, owner);
+        paths = mailboxes.mailPaths(() -> this.key, homeUid, owner);
     }
 
     /**
@@ -105,6 +105,12 @@ public final class GuestMail {
             }
         }
         return arriving.image();
+    }
+
+    /** Lets the mailbox belong to the key that the stopped body has got from a new home node. */
+    public void changeKey(ProcessKey next) {
+        mailboxes.changeGuestKey(key, next);
+        key = next;
     }
 
     /** Returns whether the body had a mailbox when it arrived. */

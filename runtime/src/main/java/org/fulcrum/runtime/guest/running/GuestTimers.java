@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
@@ -39,7 +40,7 @@ public final class GuestTimers implements CallHandler {
 
     private final BodyContext context;
     private final Notifications notifications;
-    private final ProcessKey key;
+    private final Supplier<ProcessKey> key;
     private final Body body;
     private final HostedBody residency;
     private final SignalDelivery signals;
@@ -50,7 +51,7 @@ public final class GuestTimers implements CallHandler {
     GuestTimers(BodyContext context, SignalDelivery signals, ProcessImage image) {
         this.context = context;
         notifications = context.notifications();
-        key = context.key();
+        key = context::key;
         body = context.body();
         residency = context.residency();
         this.signals = signals;
@@ -112,7 +113,7 @@ public final class GuestTimers implements CallHandler {
                 LOG.warn(
                         LogEvent.GUEST_DISTURBED,
                         "cannot create a timer for guest {}, its call fails: {}",
-                        key,
+                        key.get(),
                         e.getMessage());
                 notifications.answer(call.notification(), -e.errno());
             }
@@ -130,7 +131,7 @@ public final class GuestTimers implements CallHandler {
     public synchronized void startChecking() {
         if (!checking && !numbers.isEmpty()) {
             checking = true;
-            Thread.ofPlatform().daemon().name("timers " + key).start(this::checkRepeatedly);
+            Thread.ofPlatform().daemon().name("timers " + key.get()).start(this::checkRepeatedly);
         }
     }
 

@@ -102,6 +102,11 @@ public final class SignalDelivery {
         }
     }
 
+    /** Accepts signals from the number 1 again, because a new deputy counts them. */
+    public void restartNumbers() {
+        body.tracer().post(() -> lastNumber = 0);
+    }
+
     private void deliver(byte[] info) {
         int signal = SignalInfo.signal(info);
         long bit = Signals.bit(signal);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,7 +26,8 @@ import org.fulcrum.runtime.wire.RecordCodec;
 
 /**
  * The processes of a job that wait in their waiting loops, untraced. A directory has one file per process, with the
- * registers to resume with. A runtime can repeat each operation after an earlier runtime has died in it.
+ * registers to resume with. The file of a deputy has no threads. A runtime can repeat each operation after an earlier
+ * runtime has died in it.
  */
 public record FrozenCopy(Path directory) {
     private static final String CAPTURE = "capture";
@@ -113,8 +115,21 @@ public record FrozenCopy(Path directory) {
         return ImageCodec.journalImage(new FrameReader(Files.readAllBytes(file(process))));
     }
 
-    /** Resumes all processes. The first ones may already kill later ones. */
-    public void resume() throws IOException {
+    /** Lets deputies serve their bodies. */
+    public interface Deputies {
+        void resume(List<ProcessId> deputies) throws IOException;
+    }
+
+    /** Resumes all processes, the deputies first. The first ones may already kill later ones. */
+    public void resume(Deputies service) throws IOException {
+        List<ProcessId> deputies = new ArrayList<>();
+        for (ProcessId process : processes()) {
+            if (threadsOf(process).threads().isEmpty()) {
+                deputies.add(process);
+            }
+        }
+        service.resume(deputies);
+        deputies.forEach(deputy -> recordOf(deputy).clearUndo());
         for (ProcessId process : processes()) {
             try {
                 if (process.isAlive()) {

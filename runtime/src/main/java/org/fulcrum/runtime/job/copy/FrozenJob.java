@@ -125,7 +125,8 @@ public final class FrozenJob {
                         member.settings(),
                         files.with(files.descriptors().stream()
                                 .map(entry -> exact(entry, member, inventory))
-                                .toList())));
+                                .toList()),
+                        member.bodyOffer()));
     }
 
     /** If an open file has the flag O_CLOEXEC itself, as after TIOCGPTPEER, /proc shows it for all its descriptors. */

@@ -5,6 +5,7 @@ import static org.fulcrum.runtime.abi.FileControl.F_GETFD;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
@@ -16,6 +17,7 @@ import org.fulcrum.runtime.job.holding.MemberFiles;
 import org.fulcrum.runtime.job.image.ImageWriter;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.deputy.DeputyCapture;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.StreamSocket;
@@ -38,16 +40,40 @@ public final class FrozenMember implements ImageWriter.Member {
     private final Runnable sealMailbox;
     private final HomeProcess frozen;
     private final ProcessId id;
+    private final Optional<StayingBody> body;
     private @Nullable ProcessImage captured;
     private List<byte[]> movedSignals = List.of();
 
+    private record StayingBody(int slots, byte[] offer) {}
+
     /** Freezes a process. {@link #capture} runs {@code sealMailbox}. */
     public FrozenMember(int pid, HomeProcess.CrashRecord record, Runnable sealMailbox) {
-        this.sealMailbox = sealMailbox;
-        this.pid = pid;
+        this(ProcessId.of(pid), HomeProcess.freeze(pid, record), record, sealMailbox, Optional.empty());
+    }
+
+    private FrozenMember(
+            ProcessId id,
+            HomeProcess frozen,
+            HomeProcess.CrashRecord record,
+            Runnable sealMailbox,
+            Optional<StayingBody> body) {
+        this.id = id;
+        pid = id.pid();
+        this.frozen = frozen;
         this.record = record;
-        id = ProcessId.of(pid);
-        frozen = HomeProcess.freeze(pid, record);
+        this.sealMailbox = sealMailbox;
+        this.body = body;
+    }
+
+    /** Takes a stopped deputy with this many slots, whose body and mailbox stay on their host. */
+    public static FrozenMember ofDeputy(
+            ProcessId id, HomeProcess deputy, HomeProcess.CrashRecord record, int slots, byte[] bodyOffer) {
+        return new FrozenMember(id, deputy, record, () -> {}, Optional.of(new StayingBody(slots, bodyOffer)));
+    }
+
+    /** Returns the means to claim the body of a deputy; empty for any other process. */
+    byte[] bodyOffer() {
+        return body.map(StayingBody::offer).orElse(new byte[0]);
     }
 
     @Override
@@ -106,7 +132,9 @@ public final class FrozenMember implements ImageWriter.Member {
 
     /** No deputy stays behind, so all timers and pending signals travel. */
     private ProcessImage readWithSignals() {
-        ProcessImage read = frozen.capture(record);
+        ProcessImage read = body.isPresent()
+                ? frozen.call(process -> DeputyCapture.read(process, body.get().slots()))
+                : frozen.capture(record);
         captured = read;
         ProcessImage image = frozen.call(process -> read.withOpenMemory(List.of())
                 .withTimers(new ThreadTimers(process).readAll())
@@ -160,8 +188,12 @@ public final class FrozenMember implements ImageWriter.Member {
         }
     }
 
-    /** Resumes the process. */
+    /** Resumes the process. A deputy waits until {@code FrozenCopy} resumes. */
     public void thaw() {
+        if (body.isPresent()) {
+            leaveWaiting();
+            return;
+        }
         try (frozen) {
             if (captured == null) {
                 frozen.detach(record);

@@ -39,6 +39,7 @@ public final class JobBuilder implements AutoCloseable {
     private final JobUser user;
     private final JobParticipant participant;
     private final Map<Integer, StagedMemory> memories = new HashMap<>();
+    private final Map<ProcessId, byte[]> bodyOffers = new HashMap<>();
     private @Nullable EarlyProcesses early;
     private @Nullable NewFamily family;
 
@@ -75,8 +76,13 @@ public final class JobBuilder implements AutoCloseable {
         default void filesCreated() throws IOException {}
     }
 
-    /** The new copy of the job. Its processes must take their locks before they resume. */
-    public record Built(ProcessId keeper, ProcessId first, List<FrozenCopy.Locks> locks) {}
+    /**
+     * The new copy of the job. Its processes must take their locks before they resume.
+     *
+     * @param bodyOffers for each deputy, the means to claim its body
+     */
+    public record Built(
+            ProcessId keeper, ProcessId first, List<FrozenCopy.Locks> locks, Map<ProcessId, byte[]> bodyOffers) {}
 
     /** Prepares the building. */
     public JobBuilder(Place place, Job job, JobUser user, JobParticipant participant) {
@@ -123,7 +129,7 @@ public final class JobBuilder implements AutoCloseable {
             List<FrozenCopy.Locks> locks = readMembers(reader, image, processes, files);
             files.seal();
             participant.afterBuild(keeper.pid());
-            return new Built(keeper, first, locks);
+            return new Built(keeper, first, locks, bodyOffers);
         }
     }
 
@@ -162,6 +168,9 @@ public final class JobBuilder implements AutoCloseable {
                                 .saveUndo(process.complete(image.time().rawLead()));
                     }
                 });
+                if (member.isDeputy()) {
+                    bodyOffers.put(id, member.bodyOffer());
+                }
                 if (!member.files().locks().isEmpty()) {
                     locks.add(new FrozenCopy.Locks(id, member.files().locks()));
                 }

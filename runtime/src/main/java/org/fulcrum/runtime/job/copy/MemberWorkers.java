@@ -12,20 +12,21 @@ import java.util.function.Function;
  * Threads that work on several processes of a job at the same time. Closing waits for all work, so no thread touches a
  * process after a failure. Used by one thread.
  */
-final class MemberWorkers implements AutoCloseable {
+public final class MemberWorkers implements AutoCloseable {
     private static final int MAX_THREADS = 16;
 
     private final ExecutorService threads;
     private final List<CompletableFuture<?>> started = new ArrayList<>();
 
-    MemberWorkers(int count) {
+    /** Uses this many threads, but at most 16. */
+    public MemberWorkers(int count) {
         threads = Executors.newFixedThreadPool(
                 Math.min(count, MAX_THREADS),
                 Thread.ofPlatform().daemon().name("job member").factory());
     }
 
     /** Returns the results in the order of the members, or throws the first failure. */
-    <M, R> List<R> map(List<M> members, Function<M, R> work) {
+    public <M, R> List<R> map(List<M> members, Function<M, R> work) {
         List<CompletableFuture<R>> results = members.stream()
                 .map(member -> CompletableFuture.supplyAsync(() -> work.apply(member), threads))
                 .toList();

@@ -154,7 +154,8 @@ public final class NewMember implements ImageReader.Member, AutoCloseable {
                     this::createThreads);
             new BreakpointGuard(process).install();
             restore.hooks().add(captured.usage().missingIn(UsageReader.of(process)));
-            boolean unusedAny = new SignalRequeue(process).putBack(image);
+            SignalRequeue signals = new SignalRequeue(process);
+            boolean unusedAny = member.isDeputy() ? signals.putBackInDeputy(image) : signals.putBack(image);
             ProcessImage resuming = new InterruptedWaits(process).withTimeoutsAfterMove(image);
             MemberSettingsCalls.completeThreads(process, member.settings(), user);
             descriptors.complete();
@@ -162,7 +163,7 @@ public final class NewMember implements ImageReader.Member, AutoCloseable {
                     process, member.settings(), InterruptedWaits.clockNanos(process) - image.clockNanos());
             new SettingsCalls(process).apply(process.leader(), image.settings());
             process.leaveInWaitingLoop();
-            return resuming.threadsOnly();
+            return member.isDeputy() ? resuming.scratchOnly() : resuming.threadsOnly();
         });
     }
 

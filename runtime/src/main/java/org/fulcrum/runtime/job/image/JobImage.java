@@ -43,11 +43,20 @@ public record JobImage(
         @Numbered(12) Time time,
         @Numbered(13) List<Fork> forks,
         @Numbered(14) List<PartRoute> routes) {
-    /** A living process. */
+    /**
+     * A living process.
+     *
+     * @param bodyOffer for a deputy whose body stays on its host, the means to claim that body; else empty
+     */
     public record Member(
             @Numbered(1) int pid,
             @Numbered(2) MemberSettings settings,
-            @Numbered(3) MemberFiles files) {}
+            @Numbered(3) MemberFiles files,
+            @Numbered(4) byte[] bodyOffer) {
+        public boolean isDeputy() {
+            return bodyOffer.length > 0;
+        }
+    }
 
     /**
      * The clocks of the job when the image was written, in nanoseconds.

@@ -1,9 +1,12 @@
 package org.fulcrum.runtime.job.move;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
@@ -11,6 +14,7 @@ import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.process.HostLink;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +30,7 @@ public final class Handover {
     private final FrozenCopy copy;
     private final Consumer<MoveRecord> onEnd;
     private final Set<ProcessId> claimed = ConcurrentHashMap.newKeySet();
+    private final Queue<Map.Entry<ProcessId, HostLink>> hostLinks = new ConcurrentLinkedQueue<>();
     private volatile MoveRecord record;
     private volatile boolean attended;
     private volatile boolean ended;
@@ -71,6 +76,22 @@ public final class Handover {
     /** Keeps a process and its descendants from leaving this node one by one. */
     void claim(ProcessId process) {
         claimed.add(process);
+    }
+
+    /** Keeps the former connection of a deputy open until the move has ended, so that the host keeps the body. */
+    void keepOpen(ProcessId deputy, HostLink link) {
+        hostLinks.add(Map.entry(deputy, link));
+    }
+
+    /** If the job stays and a deputy was killed meanwhile, nobody else would end its body soon. */
+    private void closeHostLinks() {
+        for (Map.Entry<ProcessId, HostLink> link : hostLinks) {
+            if (record.state() == JobHandover.KEPT && !link.getKey().isAlive()) {
+                link.getValue().release();
+            } else {
+                link.getValue().close();
+            }
+        }
     }
 
     public boolean claims(ProcessId process) {
@@ -169,6 +190,7 @@ public final class Handover {
         } else if (next.isFinal() && !ended) {
             new MoveOutcome(context, records, record, copy).carryOut();
             copy.delete();
+            closeHostLinks();
             ended = true;
             onEnd.accept(record);
         }

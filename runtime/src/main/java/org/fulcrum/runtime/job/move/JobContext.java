@@ -32,6 +32,7 @@ import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.MoveEstimate;
+import org.fulcrum.runtime.move.steps.DeputyChanges;
 import org.fulcrum.runtime.move.steps.MoveActivities;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.platform.DefaultPaths;
@@ -50,6 +51,7 @@ public record JobContext(
         Admission admission,
         ManagedProcesses processes,
         IntFunction<CompletableFuture<MoveResult>> bringHome,
+        DeputyChanges deputies,
         Agent.Programs programs,
         Pumps pumps,
         PartNetworks networks,

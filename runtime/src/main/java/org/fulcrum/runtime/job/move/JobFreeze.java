@@ -1,10 +1,12 @@
 package org.fulcrum.runtime.job.move;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
@@ -34,34 +36,42 @@ final class JobFreeze implements AutoCloseable {
     private final JobContext context;
     private final Handover handover;
     private final JobMailboxes mailboxes;
+    private final StayingRanks stayingRanks;
     private Optional<PartNetwork> closedNetwork = Optional.empty();
     private final Map<Integer, FrozenMember> frozen = new LinkedHashMap<>();
+
+    /** The frozen deputies that have no place in the order of {@link #frozen} yet. */
+    private final Map<Integer, FrozenMember> deputies = new ConcurrentHashMap<>();
 
     JobFreeze(JobContext context, Handover handover) {
         this.context = context;
         this.handover = handover;
         mailboxes = context.mailboxesOf(handover.record());
+        stayingRanks = new StayingRanks(context, Optional.of(handover.record().peer()));
     }
 
-    /** Brings the processes home that are away, while the others still run. */
+    /** Brings the processes home that are away and cannot stay there, while the others still run. */
     void gather() throws MoveFailed {
         Set<Integer> members = context.home().members(handover.record().job());
         members.forEach(pid -> handover.claim(ProcessId.of(pid)));
         for (int pid : members) {
-            bringHome(pid);
+            settle(pid);
         }
     }
 
-    private void bringHome(int pid) throws MoveFailed {
+    /** Returns when a process is at home, or is a rank that stays on its host and is not moving. */
+    private void settle(int pid) throws MoveFailed {
         Optional<ManagedProcess> managed = context.managed(pid);
         while (managed.isPresent() && managed.get().state().needsHost()) {
-            if (managed.get().state() == ResidencyMachine.State.AWAY) {
+            if (managed.get().state() != ResidencyMachine.State.AWAY) {
+                LockSupport.parkNanos(POLL_NANOS);
+            } else if (stayingRanks.contains(pid)) {
+                return;
+            } else {
                 MoveResult result = context.bringHome().apply(pid).join();
                 if (!result.succeeded() && managed.get().state() == ResidencyMachine.State.AWAY) {
                     throw new MoveFailed("not-now", "process " + pid + " must come home first: " + result.describe());
                 }
-            } else {
-                LockSupport.parkNanos(POLL_NANOS);
             }
         }
     }
@@ -79,6 +89,7 @@ final class JobFreeze implements AutoCloseable {
                 closedNetwork.ifPresent(network -> network.close(frozen.keySet()));
                 return members;
             }
+            freezeDeputies(members);
             // Parents come first: after vfork(2), a parent stops only when its child has started a program.
             for (int pid : ProcFs.parentsFirst(members)) {
                 freezeProcess(ProcessId.of(pid));
@@ -89,16 +100,36 @@ final class JobFreeze implements AutoCloseable {
                 Obstacle.BUSY.code(), "the job creates processes faster than they can be frozen; try again");
     }
 
-    private void freezeProcess(ProcessId process) throws MoveFailed {
-        if (frozen.containsKey(process.pid()) || !ProcFs.hasFirstThread(process.pid(), process.startTicks())) {
-            return;
-        }
-        handover.claim(process);
-        bringHome(process.pid());
-        Optional<Reason> blocker = Preflight.stopBlocker(process.pid());
+    private void freezeDeputies(Collection<Integer> pids) throws MoveFailed {
+        stayingRanks.freeze(pids, handover, deputy -> deputies.put(deputy.pid(), deputy));
+    }
+
+    static void requireStoppable(int pid) throws MoveFailed {
+        Optional<Reason> blocker = Preflight.stopBlocker(pid);
         if (blocker.isPresent()) {
             throw new MoveFailed(blocker.get().code(), blocker.get().text());
         }
+    }
+
+    private void freezeProcess(ProcessId process) throws MoveFailed {
+        int pid = process.pid();
+        if (frozen.containsKey(pid) || !ProcFs.hasFirstThread(pid, process.startTicks())) {
+            return;
+        }
+        handover.claim(process);
+        while (!deputies.containsKey(pid)
+                && context.managed(pid)
+                        .filter(found -> found.state().needsHost())
+                        .isPresent()) {
+            settle(pid);
+            freezeDeputies(List.of(pid));
+        }
+        FrozenMember deputy = deputies.remove(pid);
+        if (deputy != null) {
+            frozen.put(pid, deputy);
+            return;
+        }
+        requireStoppable(pid);
         try {
             frozen.put(
                     process.pid(),
@@ -136,6 +167,8 @@ final class JobFreeze implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.debug("the job network must open from its record", e);
         }
+        frozen.putAll(deputies);
+        deputies.clear();
         mailboxes.unseal(members().stream().map(FrozenMember::id).toList());
         for (FrozenMember member : members()) {
             try {

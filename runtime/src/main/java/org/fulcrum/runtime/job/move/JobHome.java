@@ -16,6 +16,9 @@ public interface JobHome {
     /** Returns the processes that a job has right now, including zombies, orphans and deputies. */
     Set<Integer> members(Job job);
 
+    /** Returns whether a process, which may be a deputy, is a rank of MPI. */
+    boolean isRank(int pid);
+
     /** Returns the living jobs whose home is this node. */
     List<Job> runningJobs();
 

@@ -121,7 +121,7 @@ public final class JobMove {
             if (attempt == MAX_FREEZES || blockers.stream().noneMatch(JobPreflight::isBusy)) {
                 return blockers;
             }
-            handover.copy().resume();
+            handover.copy().resume(context.deputies()::resume);
             LockSupport.parkNanos(attempt * RETRY_NANOS);
         }
     }

@@ -143,12 +143,14 @@ public final class JobPreflight implements AutoCloseable {
         Set<Integer> members = context.home().members(job);
         List<Reason> reasons = new ArrayList<>();
         long bytes = 0;
+        StayingRanks stayingRanks = new StayingRanks(context, target.map(JobDestination::name));
         for (int pid : members) {
             Preflight.Findings findings = Preflight.examineMember(pid);
             Optional<ManagedProcess> away =
                     context.managed(pid).filter(process -> process.state().needsHost());
             reasons.addAll(away.isPresent() ? List.of() : findings.reasons());
-            bytes += away.flatMap(process -> process.snapshot().lastMove())
+            bytes += away.filter(_ -> !stayingRanks.contains(pid))
+                    .flatMap(process -> process.snapshot().lastMove())
                     .map(MoveCost::bytes)
                     .orElse(findings.bytes());
         }

@@ -30,7 +30,7 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
                 dropNewPumps();
                 context.mailboxesOf(record).unseal(copy.processes());
                 openNetwork(context.networkOf(record.job()));
-                copy.resume();
+                copy.resume(context.deputies()::resume);
             }
             case RUNNING -> run();
             case LEFT -> leave();
@@ -62,7 +62,7 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
         Optional<PartNetwork> network = context.networks().ofMove(record.moveId());
         network.ifPresent(created -> created.begin(record.job()));
         openNetwork(network);
-        copy.resume();
+        copy.resume(context.deputies()::resume);
         for (int pid : context.home().members(record.job())) {
             try {
                 ProcessKey unusedKey =

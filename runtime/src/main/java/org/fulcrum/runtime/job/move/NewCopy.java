@@ -49,6 +49,7 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
             if (!record.image().isEmpty()) { // no old copy has the locks, but another process may
                 handover.copy().setLocks(built.locks(), true);
             }
+            StayingRanks.claim(context, built.bodyOffers());
             beforeRecord.run();
             NativeMemory path =
                     NativeMemory.ofString(records.statusFile(record.moveId()).toString());

@@ -58,6 +58,7 @@ import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.MoveEstimate;
+import org.fulcrum.runtime.move.steps.DeputyChanges;
 import org.fulcrum.runtime.move.steps.MoveActivities;
 import org.fulcrum.runtime.move.steps.MoveContext;
 import org.fulcrum.runtime.move.steps.MoveProgress;
@@ -98,6 +99,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
             ManagedProcesses processes,
             MoveEstimate estimate,
             MoveActivities activities,
+            DeputyChanges deputies,
             IntFunction<CompletableFuture<MoveResult>> bringHome)
             throws IOException {
         Path directory = settings.programDirectory();
@@ -117,6 +119,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                 admission,
                 processes,
                 bringHome,
+                deputies,
                 programs,
                 pumps,
                 networks,

@@ -43,6 +43,7 @@ import org.fulcrum.runtime.linux.state.ThreadTimers;
 import org.fulcrum.runtime.linux.state.UsageHooks;
 import org.fulcrum.runtime.linux.state.UsageReader;
 import org.fulcrum.runtime.linux.state.UsageTable;
+import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
@@ -97,6 +98,7 @@ public final class Body implements AutoCloseable {
     private @Nullable HomeVdso vdso;
     private @Nullable ArrivalSettings arrival;
     private @Nullable Capture lastCapture;
+    private @Nullable UsageHooks usageHooks;
 
     /** The state from before a capture, as far as the capture has changed it. Confined to the tracer thread. */
     private @Nullable ProcessImage undo;
@@ -219,6 +221,7 @@ public final class Body implements AutoCloseable {
             }
             ProcessRestore restore = ProcessRestore.of(process, captured, vdso());
             UsageHooks hooks = restore.hooks();
+            usageHooks = hooks;
             ProcessImage image =
                     restore.inNewProcess(processorMasks.takeFrom(captured), rawLeadNanos, this::createThreads);
             ThreadRebuild threads =
@@ -327,6 +330,17 @@ public final class Body implements AutoCloseable {
         for (int tid : process.threads()) {
             Kernel.check(tracer.ptrace().resume(process.hostTid(tid), 0), "resuming thread " + tid);
         }
+    }
+
+    /** Returns the vdso that the program expects. */
+    public VdsoImage homeVdso() {
+        return homeVdso;
+    }
+
+    /** Lets the raw clock of the stopped program continue on a node whose raw clock has another lead. Does not wait. */
+    public void keepRawClock() {
+        tracer.post(() -> Objects.requireNonNull(usageHooks, "the body is not complete yet")
+                .setRawLead(Clocks.rawLeadNanos()));
     }
 
     /** Returns the affinities of the program's threads. */

@@ -48,7 +48,9 @@ public final class DeputyRecovery {
         /**
          * The deputy was being turned back into the program. Its threads may be anywhere, but no call is in progress.
          */
-        RETURNING
+        RETURNING,
+        /** Like {@link #RETURNING}, but the move of a job decides whether this deputy serves the body. */
+        HELD
     }
 
     /** Turns the process into a working deputy again. */

@@ -13,6 +13,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.MemoryDescriptors;
@@ -470,12 +471,14 @@ public final class HomeProcess implements AutoCloseable {
         detached = true;
     }
 
-    /** Creates the memory mappings of the body in the returning process. */
-    public void layOut(ProcessImage image, PageRuns runs, Adoption adoption) {
+    /**
+     * Creates the memory mappings of the body in the returning process. {@code vdso} is the one that the body expects.
+     */
+    public void layOut(ProcessImage image, PageRuns runs, Adoption adoption, byte[] vdso) {
         tracer.run(() -> {
             process.call(process.leader(), Nr.MUNLOCKALL); // the program may have unlocked memory while it was away
             room.make(image);
-            rebuild = new HomeRebuild(process, image, runs, adoption);
+            rebuild = new HomeRebuild(process, image, runs, adoption, new VdsoImage(vdso));
         });
     }
 

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux.deputy;
 
 import java.util.List;
 import java.util.Optional;
+import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.FileViews;
 import org.fulcrum.runtime.linux.memory.MemoryLayout;
@@ -32,7 +33,7 @@ final class HomeRebuild {
     private final MemoryLayout layout;
 
     /** Creates the memory mappings of the body in the process. */
-    HomeRebuild(TracedProcess process, ProcessImage image, PageRuns runs, Adoption adoption) {
+    HomeRebuild(TracedProcess process, ProcessImage image, PageRuns runs, Adoption adoption, VdsoImage expected) {
         this.process = process;
         List<Vma> deputy = process.mappings();
         views = new FileViews(process, deputy, image.mappings());
@@ -40,9 +41,10 @@ final class HomeRebuild {
         // The library is searched now, because the mappings of the body may lack the names of files.
         usageHooks =
                 new UsageHooks(process, CLibrary.of(deputy, image.memoryMap().getFirst()));
-        vdso = new HomeVdso(process, HomeVdso.localImage(), image.mappings());
+        vdso = new HomeVdso(process, expected, image.mappings());
         layout = new MemoryLayout(process, image, runs, List.of(), vdso);
         layout.createMappings(Optional.empty(), views, adoption);
+        process.forgetVdso();
     }
 
     /** Returns the layout that receives the body's pages. */

@@ -46,6 +46,7 @@ public record ProcessRestore(TracedProcess process, UsageHooks hooks, HomeVdso v
     /** Like {@link #inNewProcess}, for a deputy. It has its threads and its timers already. */
     public ProcessImage inDeputy(ProcessImage captured) {
         ProcessImage image = hooks.install(captured, vdso);
+        new InterruptedWaits(process).approachTimeOfCapture(image);
         restoreThreads(image, _ -> {});
         new ThreadTimers(process).start(image);
         return image;

@@ -130,13 +130,22 @@ public final class SignalRequeue {
      * @return whether there were any
      */
     public boolean putBack(ProcessImage image) {
+        // The thread's own queue is served first, before newer signals. A body has no newer signals, and its runtime
+        // searches the queue of the process for those of timers.
+        return putBack(image, process.threads().size() == 1 && process.courier() == 0);
+    }
+
+    /** Like {@link #putBack}, for a process that becomes a deputy. Its listener reads only the queue of the process. */
+    public boolean putBackInDeputy(ProcessImage image) {
+        return putBack(image, false);
+    }
+
+    private boolean putBack(ProcessImage image, boolean usesOnlyThreadQueue) {
         ProcessImage merged = withoutCancelled(withCaught(image));
         process.stash().clear();
         Table before = table();
         Table after = before;
-        // The thread's own queue is served first, before newer signals. A body has no newer signals, and its runtime
-        // searches the queue of the process for those of timers.
-        if (process.threads().size() == 1 && process.courier() == 0) {
+        if (usesOnlyThreadQueue) {
             List<byte[]> all = new ArrayList<>();
             merged.threads().forEach(t -> all.addAll(t.pending()));
             all.addAll(merged.pending());

@@ -153,7 +153,7 @@ public final class HomeVdso {
     }
 
     /** Returns whether an address is in the copy of the home node's vdso. */
-    boolean contains(long address) {
+    public boolean contains(long address) {
         return !isNative() && homePlaces.stream().anyMatch(p -> p.overlaps(address, address + 1));
     }
 }

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.home.DeputyLoop;
+import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.HomecomingCause;
@@ -52,6 +53,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     private volatile int endStatus;
     private volatile int protocol = NodeRelease.CURRENT.maxProtocol();
     private volatile CompletableFuture<byte[]> measurement = CompletableFuture.completedFuture(new byte[0]);
+    private volatile byte[] vdso = HomeProcess.vdso();
     private long lastOrder;
 
     /** Receives the events that a host reports without a request. */
@@ -119,6 +121,24 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     /** Sets the version of the protocol in which the host serves the body. */
     public void setProtocol(int version) {
         protocol = version;
+    }
+
+    /**
+     * Returns the vdso that the body expects. That is the vdso of this node, unless the body was away while its job
+     * moved.
+     */
+    public byte[] vdso() {
+        return vdso;
+    }
+
+    public void setVdso(byte[] ofBody) {
+        vdso = ofBody;
+    }
+
+    /** Lets a node claim the stopped body. Returns the token for that claim. */
+    public String offerBody(String nextHome) throws MoveFailed {
+        send(Frames.OFFER_BODY, Wire.text(nextHome));
+        return text(await(Frames.BODY_OFFERED, STEP_TIMEOUT_MILLIS));
     }
 
     /** Returns whether this release speaks the protocol of the host. Otherwise, the program can only come home. */

@@ -21,6 +21,7 @@ import org.fulcrum.postal.codec.FrameWriter;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.Takeover;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.net.FrameStream;
@@ -81,9 +82,28 @@ public final class Journal {
             CpuFeatures withheld,
             ProcessImage image,
             @Nullable AwayLocation away) {
+        /** Returns the entry of a process whose body has its present epoch. */
+        public static Entry away(ManagedProcess p, ProcessImage image, AwayLocation location) {
+            return new Entry(
+                    Takeover.Entry.AWAY,
+                    p.pid(),
+                    p.startTicks(),
+                    p.uid(),
+                    p.gid(),
+                    p.epoch(),
+                    p.withheld(),
+                    image,
+                    location);
+        }
+
         /** Returns the name of the node with the live copy. */
         public String node(String home) {
             return away == null ? home : away.node();
+        }
+
+        /** Returns this entry for another deputy of the same body, or with another location. */
+        public Entry with(ProcessId deputy, AwayLocation location) {
+            return new Entry(kind, deputy.pid(), deputy.startTicks(), uid, gid, epoch, withheld, image, location);
         }
     }
 
@@ -102,6 +122,11 @@ public final class Journal {
 
         public AwayLocation withStage(Stage next) {
             return new AwayLocation(node, address, knownFiles, next);
+        }
+
+        public AwayLocation withToken(String token) {
+            return new AwayLocation(
+                    node, new HostLink.ReattachAddress(address.host(), address.port(), token), knownFiles, stage);
         }
     }
 
@@ -150,17 +175,28 @@ public final class Journal {
 
     private void write(
             ManagedProcess p, Takeover.Entry kind, long epoch, ProcessImage image, @Nullable AwayLocation away) {
+        record(new Entry(kind, p.pid(), p.startTicks(), p.uid(), p.gid(), epoch, p.withheld(), image, away));
+    }
+
+    /** Replaces the entry of a process. */
+    public void record(Entry entry) {
+        replace(file(entry.pid()), entry.pid(), encode(entry));
+    }
+
+    /** Returns the content of an entry's file. */
+    public static byte[] encode(Entry entry) {
         FrameWriter writer = new FrameWriter(MAX_RECORD_BYTES)
                 .putU8(VERSION)
-                .putU8(kind.code())
-                .putInt(p.pid())
-                .putLong(p.startTicks())
-                .putInt(p.uid())
-                .putInt(p.gid())
-                .putLong(epoch)
-                .putString(WithheldCpuVariable.format(p.withheld()))
-                .putBytes(ImageCodec.journalImage(image))
-                .putBoolean(away != null);
+                .putU8(entry.kind().code())
+                .putInt(entry.pid())
+                .putLong(entry.startTicks())
+                .putInt(entry.uid())
+                .putInt(entry.gid())
+                .putLong(entry.epoch())
+                .putString(WithheldCpuVariable.format(entry.withheld()))
+                .putBytes(ImageCodec.journalImage(entry.image()))
+                .putBoolean(entry.away() != null);
+        AwayLocation away = entry.away();
         if (away != null) {
             writer.putString(away.node())
                     .putString(away.address().host())
@@ -169,7 +205,7 @@ public final class Journal {
                     .putString(away.stage().name())
                     .putBytes(Wire.texts(List.copyOf(away.knownFiles())));
         }
-        replace(file(p.pid()), p.pid(), writer.payload());
+        return writer.payload();
     }
 
     private static void replace(Path file, int pid, byte[] content) {
@@ -243,6 +279,15 @@ public final class Journal {
         return decode(Files.readAllBytes(file(pid)));
     }
 
+    /** Returns the entry of a process, if it has one. */
+    public Optional<Entry> find(int pid) throws IOException {
+        try {
+            return Optional.of(read(pid));
+        } catch (NoSuchFileException none) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns the entries that an earlier runtime has left. Logs and skips files that cannot be read. */
     public List<Entry> read() {
         List<Entry> entries = new ArrayList<>();
@@ -260,7 +305,8 @@ public final class Journal {
         return entries;
     }
 
-    private static Entry decode(byte[] bytes) throws IOException {
+    /** Reads the content of an entry's file. */
+    public static Entry decode(byte[] bytes) throws IOException {
         FrameReader r = new FrameReader(bytes);
         int version = r.u8();
         if (version < MIN_VERSION || version > VERSION) {

@@ -191,6 +191,11 @@ public final class ManagedProcess {
         inMove = true;
     }
 
+    /** Keeps a process that is away from moving, until {@link #endMove}. Returns null if it is at home or moving. */
+    public synchronized @Nullable Away beginReconnect() {
+        return residency.beginReconnect() ? away : null;
+    }
+
     /** Returns whether the thread of a move works on the process. Only that thread may then release its resources. */
     synchronized boolean isInMove() {
         return inMove;

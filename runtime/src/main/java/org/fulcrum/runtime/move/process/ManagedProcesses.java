@@ -158,12 +158,25 @@ public final class ManagedProcesses implements AutoCloseable {
         return next;
     }
 
-    /** Starts to manage a process that an earlier runtime of this node managed. */
-    public ManagedProcess takeOver(Journal.Entry entry) {
+    /** Starts to manage a process of the journal. A process that already waits for its host keeps its figures. */
+    public synchronized ManagedProcess takeOver(Journal.Entry entry) {
+        ManagedProcess known = processes.get(entry.pid());
+        if (known != null && known.startTicks() == entry.startTicks() && known.state() == State.RECONNECTING) {
+            return known;
+        }
         ProcessKey key = new ProcessKey(nodeName, entry.pid());
         ManagedProcess process = new ManagedProcess(key, entry, journal.terms(entry.pid()));
         processes.put(entry.pid(), process);
         return process;
+    }
+
+    /**
+     * Records and manages a new deputy. Synchronized, because the watch thread would record it as a process at home.
+     */
+    public synchronized void addDeputy(Journal.Entry entry) {
+        journal.forget(entry.pid());
+        journal.record(entry);
+        ManagedProcess unusedProcess = takeOver(entry);
     }
 
     /** Returns the error for a pid that no process has. */

@@ -157,7 +157,8 @@ final class DeputyTarget implements MoveTarget, PrecopyReceiver.Target {
                     .layOut(
                             localImage(captured.image()),
                             captured.pageRuns(),
-                            adoption.equals(Adoption.NONE) ? unstaged : adoption);
+                            adoption.equals(Adoption.NONE) ? unstaged : adoption,
+                            away.link().vdso());
             try (FrameStream pages = pagesStream.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
                 PageRound.Headers headers = () -> away.link().frames().pageRound(pages.socket(), captured.pageRuns());
                 stopped().receive(pages.socket(), headers, progress::bytesDone);

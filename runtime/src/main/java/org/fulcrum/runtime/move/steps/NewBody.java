@@ -100,7 +100,8 @@ final class NewBody implements MoveTarget {
         List<FileIdentity> files = fileIdentities();
         progress.phase(MovePhase.BUILD);
         long rawLeadNanos = Clocks.rawLeadNanos();
-        byte[] vdso = HomeProcess.vdso();
+        byte[] vdso = away == null ? HomeProcess.vdso() : away.link().vdso();
+        link().setVdso(vdso);
         int innerPid = PidNamespace.innerId(process.pid());
         int nice = Niceness.lowestAboveZero(ProcFs.threads(process.pid()));
         byte[] processors =

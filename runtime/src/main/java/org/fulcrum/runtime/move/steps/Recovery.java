@@ -2,6 +2,7 @@ package org.fulcrum.runtime.move.steps;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import javax.net.ssl.SSLException;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.home.DeputyLoop;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
@@ -84,6 +86,40 @@ public final class Recovery {
     public void run() throws IOException {
         List<Journal.Entry> entries = journal.read();
         requireReachableHosts(entries);
+        takeOverAll(entries);
+    }
+
+    /**
+     * Lets deputies serve their bodies, after the move of their job has ended on this node. Skips all other processes.
+     */
+    void resumeHeld(List<ProcessId> deputies) throws IOException {
+        List<Journal.Entry> released = new ArrayList<>();
+        for (ProcessId deputy : deputies) {
+            Journal.Entry entry = deputy.isAlive() ? journal.find(deputy.pid()).orElse(null) : null;
+            if (entry != null && isHeld(entry) && exists(entry)) {
+                mailboxes.assign(processes.takeOver(entry).key(), entry.uid(), entry.image());
+                released.add(
+                        entry.with(deputy, Objects.requireNonNull(entry.away()).withStage(Stage.RETURNING)));
+            }
+        }
+        silentSince.clear();
+        List<Journal.Entry> recorded = new ArrayList<>();
+        try {
+            for (Journal.Entry entry : released) {
+                journal.record(entry);
+                recorded.add(entry);
+            }
+        } finally {
+            takeOverAll(recorded); // a second attempt would skip these
+        }
+    }
+
+    private static boolean isHeld(Journal.Entry entry) {
+        Journal.AwayLocation away = entry.away();
+        return away != null && away.stage() == Stage.HELD;
+    }
+
+    private void takeOverAll(List<Journal.Entry> entries) {
         List<Thread> threads = entries.stream().map(this::startTakeOver).toList();
         try {
             for (Thread thread : threads) {
@@ -128,6 +164,9 @@ public final class Recovery {
             return;
         }
         ManagedProcess process = processes.takeOver(entry);
+        if (isHeld(entry)) {
+            return;
+        }
         try {
             resume(process, entry);
             process.endMove();
@@ -226,6 +265,9 @@ public final class Recovery {
         DeputyLoop loop = DeputyLoops.create(process, deputy, link, context, location.stage() == Stage.PARKING);
         ManagedProcess.Away away = new ManagedProcess.Away(deputy, loop, link, entry.image(), parked);
         link.setProtocol(host.protocol());
+        if (host.vdso().length > 0) {
+            link.setVdso(host.vdso());
+        }
         process.setAway(away);
         loop.start();
         if (host.frozen()) {

@@ -392,6 +392,11 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     @Override
+    public boolean isRank(int pid) {
+        return overview.ranks().of(pid) >= 0;
+    }
+
+    @Override
     public List<String> otherNodes() {
         return site.storingNodes().stream().filter(node -> !node.equals(self)).toList();
     }

@@ -74,4 +74,28 @@ class HostedBodyTest {
         body.thaw(body.stopCount());
         assertEquals(State.RUNNING, body.state());
     }
+
+    @Test
+    void newHomeNodeMayHaveAnyLineAndSilencesTheFormerOne() {
+        startBody();
+        assertTrue(body.reattach(THIRD_LINE));
+        assertTrue(body.stop(THIRD_LINE));
+        assertTrue(body.changeHome(body.stopCount()));
+        assertFalse(body.acceptsOrdersFrom(THIRD_LINE));
+        assertEquals(AfterBreak.NOTHING, body.lineBroke(THIRD_LINE));
+        assertTrue(body.reattach(SECOND_LINE));
+        assertTrue(body.isFrozen());
+    }
+
+    @Test
+    void offerToANewHomeNodeEndsWhenTheBodyResumes() {
+        startBody();
+        assertTrue(body.stop(FIRST_LINE));
+        int offer = body.stopCount();
+        body.thaw(offer);
+        assertFalse(body.changeHome(offer));
+        assertTrue(body.stop(FIRST_LINE));
+        assertFalse(body.changeHome(offer), "the body has run since the offer");
+        assertTrue(body.acceptsOrdersFrom(FIRST_LINE));
+    }
 }

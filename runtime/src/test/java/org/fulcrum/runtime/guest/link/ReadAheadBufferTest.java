@@ -166,4 +166,16 @@ class ReadAheadBufferTest {
         clock.addAndGet(ReadAheadBuffer.LIFETIME_NANOS + 1);
         assertEquals(0, second.get());
     }
+
+    @Test
+    void newHomeNodeGetsNoReportOfAnOffsetThatItHasAlready() throws IOException {
+        fill(Nr.READ);
+        assertEquals(1, read());
+        buffer.end(channel);
+        buffer.forgetOffset();
+        MemoryChannel newHome = new MemoryChannel();
+        buffer.beforeCall(CALL + 1, newHome);
+        assertEquals(List.of(), reportedOffsets(newHome));
+        assertEquals(0, read());
+    }
 }

@@ -186,7 +186,7 @@ final class HibernatedProgram implements AutoCloseable {
         try {
             copy.setLocks(built.locks(), true);
             Files.createFile(directory.resolve("go"));
-            copy.resume();
+            copy.resume(_ -> {});
             assertTrue(built.first().awaitEnd(TIMEOUT_MILLIS), "the program must end");
             return Files.readString(directory.resolve("out")).strip();
         } finally {

@@ -80,7 +80,7 @@ public final class Holder implements HomeProcess.CrashRecord {
         Deputy deputy = leaving.park(image, _ -> {});
         LockSupport.parkNanos(AWAY_NANOS);
         HomeProcess returning = HomeProcess.unpark(deputy, image);
-        returning.layOut(image, runs, Adoption.NONE);
+        returning.layOut(image, runs, Adoption.NONE, HomeProcess.vdso());
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
             returning.receive(socket, () -> PageRound.read(socket), bytes -> {});
         }

@@ -1,0 +1,161 @@
+package org.fulcrum.lab.mpi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Moves jobs whose ranks stay on their hosts, also while runtimes and machines fail. n4 gives the orders. n2 stands for
+ * a node with another kernel: programs cannot use its vdso in place of another one.
+ */
+@SecondTier
+@ToleratesLoad
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("lab")
+@Tag("runtime.job")
+@Tag("runtime.move")
+@Tag("runtime.guest")
+@Tag("runtime.mailbox")
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class StayingRanksFaultsTest {
+    private static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
+
+    private final Lab lab = Lab.up("t-staying-ranks", NODES.size(), Map.of(), List.of("n2: kernel.hide=vdso"));
+
+    @AfterEach
+    void nothingIsLeft() {
+        PartsJob.assertNothingIsLeft(lab, NODES);
+    }
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
+    private static CompletableFuture<Lab.CommandResult> startMove(RankJob rank, String node) {
+        return CompletableFuture.supplyAsync(
+                () -> rank.job().order("migrate", "--job", rank.job().id(), node),
+                task -> Thread.ofVirtual().start(task));
+    }
+
+    private void restart(NodeRuntime runtime, String node) {
+        runtime.awaitEnd();
+        runtime.start(NODES.stream().filter(other -> !other.equals(node)).toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JOB_FROZEN, n1, n1",
+        "JOB_FILES_CREATED, n2, n1",
+        "JOB_SENT, n1, n1",
+        "JOB_PREPARED, n2, n1",
+        "JOB_HANDED_OVER, n1, n2",
+        "JOB_RUNNING, n2, n2",
+        "JOB_LEFT, n1, n2"
+    })
+    void rankHasOneHomeAfterTheFailureOfARuntime(JobFaultPoint point, String failing, String home) throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, failing);
+        for (String fault : List.of("error", "kill")) {
+            try (RankJob rank = new RankJob(lab, "n4", "n3")) {
+                String body = rank.pidOn("n3");
+                runtime.setFaultPoint(point.name(), fault);
+                CompletableFuture<Lab.CommandResult> move = startMove(rank, "n2");
+                if (fault.equals("kill")) {
+                    restart(runtime, failing);
+                }
+                Lab.CommandResult unusedResult = move.join();
+                rank.job().awaitState("running");
+                rank.awaitPlace(home, "n3");
+                rank.signal();
+                assertEquals(body, rank.pidOn("n3"));
+                rank.assertFindsNoFault();
+            }
+        }
+    }
+
+    @Test
+    void rankMovesOnAfterSeveralHomesAndARestart() throws IOException {
+        try (RankJob rank = new RankJob(lab, "n4", "n3")) {
+            for (String home : List.of("n4", "n1", "n2")) {
+                rank.job().move("", home);
+                rank.awaitPlace(home, "n3");
+                rank.signal();
+            }
+            NodeRuntime runtime = new NodeRuntime(lab, "n2");
+            runtime.terminateForRestart();
+            restart(runtime, "n2");
+            for (String node : List.of("n1", "n2", "n3")) {
+                rank.moveRank(node);
+                rank.signal();
+            }
+            rank.job().move("", "n3");
+            rank.awaitPlace("n3", "n3");
+            rank.assertFindsNoFault();
+        }
+    }
+
+    @Test
+    void signalInThePauseReachesTheRank() throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, "n1");
+        try (RankJob rank = new RankJob(lab, "n4", "n3")) {
+            for (JobFaultPoint point : List.of(JobFaultPoint.JOB_FROZEN, JobFaultPoint.JOB_SENT)) {
+                runtime.setFaultPoint(point.name(), "hold");
+                CompletableFuture<Lab.CommandResult> move = startMove(rank, "n2");
+                Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
+                rank.sendSignal();
+                Files.delete(runtime.heldFile());
+                move.join().requireSuccess();
+                rank.awaitSignals();
+                rank.job().move("", "n1");
+                rank.awaitPlace("n1", "n3");
+            }
+            rank.assertFindsNoFault();
+        }
+    }
+
+    @Test
+    void administratorResumesAJobWhoseNewHomeIsOff() throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, "n1");
+        try (RankJob rank = new RankJob(lab, "n4", "n3")) {
+            runtime.setFaultPoint(JobFaultPoint.JOB_HANDED_OVER.name(), "hold");
+            CompletableFuture<Lab.CommandResult> unusedMove = startMove(rank, "n2");
+            Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
+            lab.off("n2");
+            Files.delete(runtime.heldFile());
+            rank.job().awaitState("in-doubt");
+            rank.job().order("resolve", rank.job().id(), "--resume").requireSuccess();
+            lab.on("n2");
+            rank.awaitPlace("n1", "n3");
+            rank.assertFindsNoFault();
+        }
+    }
+
+    @Test
+    void rankComesHomeBeforeItsJobHibernates() throws IOException {
+        try (RankJob rank = new RankJob(lab, "n4", "n3")) {
+            rank.job().order("hibernate", rank.job().id(), "--nohup").requireSuccess();
+            Waits.until(
+                    "n3 has no body", PartsJob.TIMEOUT, () -> rank.pidOn("n3").isEmpty());
+            rank.job().order("resume", rank.job().id()).requireSuccess();
+            rank.assertFindsNoFault();
+        }
+    }
+}
