@@ -9,7 +9,6 @@ import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.Notice;
-import org.fulcrum.views.kit.data.WholeJobOrders;
 
 /** A button with a menu of the signals that people send to jobs. */
 public final class SignalMenu extends MenuButton {
@@ -32,7 +31,7 @@ public final class SignalMenu extends MenuButton {
         /** Sends this signal to all parts of a job, and shows a notice with the result. */
         public void send(JobEntry job, Jobs jobs, Notice.Board notices, Executor fxThread) {
             Answer.deliver(
-                    new WholeJobOrders(job, jobs).signal(number),
+                    job.wholeJob().signal(jobs, number),
                     fxThread,
                     count -> notices.show(Notice.of(
                             Notice.Tone.NEUTRAL,

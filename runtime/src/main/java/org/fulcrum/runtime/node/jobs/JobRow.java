@@ -86,6 +86,11 @@ public record JobRow(
      */
     public record Stored(String since, String node, long bytes, boolean automatic, String resumingOn) {}
 
+    /** Returns whether the job runs, or is stored while no node resumes it. No other node has a newer report then. */
+    boolean isSettled() {
+        return state.equals(RUNNING) || stored != null && stored.resumingOn().isEmpty();
+    }
+
     /** Returns the name for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */
     public String title() {
         return Job.title(slurm == null ? "" : slurm.id, name);

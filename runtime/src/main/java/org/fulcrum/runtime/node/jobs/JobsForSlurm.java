@@ -15,9 +15,9 @@ import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.job.WholeJob;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.PartResults;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.node.requeue.LocalJobs;
 import org.fulcrum.runtime.security.Caller;
@@ -145,8 +145,8 @@ record JobsForSlurm(
 
     @Override
     public MoveResult askAll(List<String> nodes, JobRequest.StoreParts order) throws OperatorException {
-        return SiteJobs.await(PartResults.together(
-                nodes.stream().map(node -> send(node, order)).toList()));
+        return SiteJobs.await(
+                WholeJob.together(nodes.stream().map(node -> send(node, order)).toList()));
     }
 
     private CompletableFuture<MoveResult> send(String node, JobRequest order) {

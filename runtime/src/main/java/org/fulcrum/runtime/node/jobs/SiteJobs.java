@@ -105,10 +105,24 @@ public record SiteJobs(Membership membership) {
     /** Asks for one job. If the job is at its likely home, nobody else is asked. A stored job has the empty home. */
     public JobSurvey find(String id, String likelyHome, Caller caller) {
         JobSurvey first = likelyHome.isEmpty() ? stored(id, caller) : survey(List.of(likelyHome), id, caller);
-        boolean isStillStored = first.rows().stream()
-                .map(JobRow::stored)
-                .anyMatch(image -> image != null && image.resumingOn().isEmpty());
-        return hasRunningJob(first.rows()) || isStillStored ? first : survey(id, caller);
+        return first.rows().stream().anyMatch(JobRow::isSettled) ? first : survey(id, caller);
+    }
+
+    /** Returns the further parts of a job that have a report, in their order. */
+    public List<JobRow> furtherParts(JobRow first, Caller caller) {
+        return new PartSearch(
+                        names -> survey(presentAmong(names), "", caller).rows(),
+                        () -> stored("", caller).rows(),
+                        () -> survey("", caller).jobs())
+                .furtherParts(first);
+    }
+
+    private List<String> presentAmong(List<String> names) {
+        return nodes().stream()
+                .filter(row -> row.name().equals(membership.name()) || row.ageMillis() < SILENT_MILLIS)
+                .map(MemberTable.Row::name)
+                .filter(names::contains)
+                .toList();
     }
 
     private JobSurvey survey(List<String> names, String id, Caller caller) {

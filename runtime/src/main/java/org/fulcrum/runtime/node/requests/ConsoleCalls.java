@@ -79,9 +79,7 @@ final class ConsoleCalls {
             default -> throw new OperatorException("unknown-verb", "no such call: " + call);
         };
         // Each step of a move has its own timeout, so the wait needs none.
-        return LocalReplies.ok(
-                "value",
-                ApiJson.write(LocalReplies.awaitAtMost(pending, Long.MAX_VALUE).orElseThrow()));
+        return LocalReplies.ok("value", ApiJson.write(LocalReplies.awaitEnd(pending)));
     }
 
     private static JobKey job(RequestFields fields) throws OperatorException {

@@ -44,6 +44,11 @@ final class LocalReplies {
                         "no answer within " + TIMEOUT_SECONDS + " s; the request may still be carried out"));
     }
 
+    /** Waits for a result whose steps have their own timeouts. */
+    static <T> T awaitEnd(CompletableFuture<T> answer) throws OperatorException {
+        return awaitAtMost(answer, Long.MAX_VALUE).orElseThrow();
+    }
+
     /** Waits up to {@code millis} for a result. Returns empty if there is no result by then. */
     static <T> Optional<T> awaitAtMost(CompletableFuture<T> answer, long millis) throws OperatorException {
         try {

@@ -76,7 +76,7 @@ public final class LocalVerbs implements VerbHandler {
             case "lanes" -> lanes(user);
             case "explain" -> explain(operator, fields);
             case "migrate" -> migrate(operator, fields, progress);
-            case "cancel" -> jobVerbs(operator, fields, caller, progress).cancel();
+
             case "terms" -> terms(operator, fields);
             case "node-names" -> NodeVerbs.addresses(member);
             case "standing" -> NodeVerbs.standing(operator, fields);

@@ -28,6 +28,11 @@ record RequestFields(JsonObject request) {
                 .orElseThrow(() -> badRequest(name, "a text of 1 to " + MAX_CHARS + " characters"));
     }
 
+    /** Returns the text in a field; the empty text if the field is missing. */
+    String textOrEmpty(String name) throws OperatorException {
+        return optionalText(name).orElse("").isEmpty() ? "" : text(name);
+    }
+
     /** Returns the positive number in a required field. */
     int number(String name) throws OperatorException {
         String text = optionalText(name).orElse("");

@@ -8,11 +8,11 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.job.WholeJob;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
-import org.fulcrum.views.kit.data.WholeJobOrders;
 
 /**
  * An order for a job: a new home, a hibernation or a resume. A new home is for one part, the others are for all.
@@ -25,11 +25,13 @@ record JobOrder(JobEntry job, Destination to, boolean isForced) {
     }
 
     CompletableFuture<MoveResult> send(Jobs jobs) {
-        WholeJobOrders whole = new WholeJobOrders(job, jobs);
-        if (job.isStored()) {
-            return whole.resume(to, isForced);
+        WholeJob whole = job.wholeJob();
+        if (job.isStored()) { // Slurm chooses the nodes of its jobs
+            return whole.resume(jobs, whole.isOfSlurm() ? new Destination.Best() : to, isForced);
         }
-        return usesStorage() ? whole.hibernate(isForced) : jobs.move(job.job().key(), to);
+        return usesStorage()
+                ? whole.hibernate(jobs, isForced)
+                : jobs.move(job.job().key(), to);
     }
 
     /** Returns the parts that the order moves. */

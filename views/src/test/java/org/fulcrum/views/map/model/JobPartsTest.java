@@ -29,7 +29,6 @@ import org.fulcrum.views.kit.data.JobIndex;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.ProgramEntry;
 import org.fulcrum.views.kit.data.SnapshotIndex;
-import org.fulcrum.views.kit.data.WholeJobOrders;
 import org.junit.jupiter.api.Test;
 
 class JobPartsTest {
@@ -141,7 +140,7 @@ class JobPartsTest {
         show("", ScriptedJobs.job("j-1", FIRST));
         controller.moves().moveJob("j-1", JobCommands.STORAGE);
         assertEquals(
-                "job pool (ada) was not stored: no node reports its part n2",
+                "job pool (ada) was not stored: no node reports the job's part n2",
                 notices.getLast().text());
 
         show("", ScriptedJobs.job("j-1p1", SECOND));
@@ -152,7 +151,7 @@ class JobPartsTest {
     @Test
     void signalReachesTheFirstPartFirstAndToleratesTheEndOfOthers() {
         CompletableFuture<Integer> count =
-                new WholeJobOrders(showRunning("12").job("j-1p1").orElseThrow(), jobs).signal(9);
+                showRunning("12").job("j-1p1").orElseThrow().wholeJob().signal(jobs, 9);
         assertEquals(List.of("signal j-1 9"), jobs.requests);
 
         jobs.answer("signal j-1 9", 3);

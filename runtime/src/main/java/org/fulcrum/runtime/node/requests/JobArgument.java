@@ -1,0 +1,95 @@
+package org.fulcrum.runtime.node.requests;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.requeue.SlurmJobs;
+
+/**
+ * The field {@code job} of a request. It names a job by its id, by its id in Slurm, or by a process. The name of a part
+ * may follow an id.
+ *
+ * @param launchedProcess replaces a {@code fulcrum-run} by the process for which it stands in
+ */
+record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<ProcessKey> launchedProcess) {
+    private static final Pattern PART = Pattern.compile("(j-[a-z0-9]+|slurm/[^/]+)/(.+)");
+
+    /** Returns whether the field has an id, and names neither a part nor a process. */
+    boolean isWholeJob() throws OperatorException {
+        return fields.text("job").matches("j-[a-z0-9]{12}|slurm/[^/]+");
+    }
+
+    /** Returns the process that the field names; empty if the field has an id. */
+    Optional<ProcessKey> process() throws OperatorException {
+        return ProcessKey.parse(fields.text("job"), site.member().self()).map(launchedProcess);
+    }
+
+    /** Returns the id of the whole job, followed by the name of the part if the field has one. */
+    String label(JobRow job) throws OperatorException {
+        Matcher part = PART.matcher(fields.text("job"));
+        return Job.wholeId(job.id()) + (part.matches() ? "/" + part.group(2) : "");
+    }
+
+    /** Returns the id of the named job or part. Asks nodes, unless the field has that id. */
+    String id() throws OperatorException {
+        Matcher part = PART.matcher(fields.text("job"));
+        if (!part.matches()) {
+            return id(fields.text("job"));
+        }
+        JobRow job = site.knownJob(id(part.group(1)));
+        return job.parts().stream()
+                .filter(known -> known.name().equals(part.group(2)))
+                .map(JobRow.PartRow::id)
+                .findFirst()
+                .orElseThrow(() -> new OperatorException(
+                        "unknown-job",
+                        "job " + job.id() + " has no part " + part.group(2)
+                                + (job.parts().isEmpty()
+                                        ? ""
+                                        : "; its parts are "
+                                                + job.parts().stream()
+                                                        .map(JobRow.PartRow::name)
+                                                        .collect(Collectors.joining(", ")))));
+    }
+
+    private String id(String text) throws OperatorException {
+        if (text.matches("j-[a-z0-9]+")) {
+            return text;
+        }
+        if (text.startsWith(Job.SLURM_PREFIX)) {
+            return idOfSlurmJob(SlurmJobs.idOf(text.substring(Job.SLURM_PREFIX.length())));
+        }
+        ProcessKey process = process()
+                .orElseThrow(() -> new OperatorException(
+                        "bad-request",
+                        "'" + text + "' is neither the id of a job, nor slurm/ID, nor PID, nor NODE:PID"));
+        return site.ask(process.home(), new JobRequest.Identify(process.pid())).getAsString();
+    }
+
+    /**
+     * A Slurm job can have several jobs: one per node, and one per start. The first living one counts, or else the
+     * last.
+     */
+    private String idOfSlurmJob(String slurmId) throws OperatorException {
+        List<JobRow> jobs = site.visibleJobs(site.survey()).stream()
+                .filter(job -> job.slurm() != null
+                        && job.slurm().id().equals(slurmId)
+                        && job.id().equals(Job.wholeId(job.id())))
+                .toList();
+        return jobs.stream()
+                .filter(job -> job.ended() == null)
+                .findFirst()
+                .or(() -> jobs.reversed().stream().findFirst())
+                .map(JobRow::id)
+                .orElseThrow(() -> new OperatorException(
+                        "unknown-job", "no node that answers manages Slurm job " + slurmId + "; see `fulcrum jobs`"));
+    }
+}

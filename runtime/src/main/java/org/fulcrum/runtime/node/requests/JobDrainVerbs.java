@@ -1,0 +1,40 @@
+package org.fulcrum.runtime.node.requests;
+
+import com.google.gson.JsonObject;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+
+/** Handles the requests of {@code drain --jobs}, by asking the drained node. */
+record JobDrainVerbs(SiteJobAccess site, RequestFields fields) {
+    JsonObject drain() throws OperatorException {
+        return LocalReplies.ok(
+                "standing",
+                SnapshotJson.availability(LocalReplies.await(site.member()
+                        .requests()
+                        .drainJobs(
+                                fields.text("node"),
+                                new JobRequest.Drain(drainOptions(), fields.textOrEmpty("reason")),
+                                site.view().reader()))));
+    }
+
+    JsonObject plan() throws OperatorException {
+        return ask("plan", new JobRequest.DrainPlan(drainOptions()));
+    }
+
+    JsonObject state() throws OperatorException {
+        return ask("drain", new JobRequest.DrainState());
+    }
+
+    JsonObject unmanaged() throws OperatorException {
+        return ask("unmanaged", new JobRequest.Unmanaged());
+    }
+
+    private JsonObject ask(String name, JobRequest request) throws OperatorException {
+        return LocalReplies.ok(name, site.ask(fields.text("node"), request));
+    }
+
+    private JobRequest.DrainOptions drainOptions() throws OperatorException {
+        return new JobRequest.DrainOptions(
+                fields.numberOrZero("deadlineSeconds"), fields.flag("nohup"), fields.flag("hibernate"));
+    }
+}
