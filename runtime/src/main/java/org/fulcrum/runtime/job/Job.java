@@ -107,11 +107,19 @@ public record Job(
         return !slurmId.isEmpty();
     }
 
+    /** Returns the id that people see and type: {@code j-abc}, or {@code j-abc/n2} for one of several parts. */
+    public String shownId() {
+        return hasPeers() ? wholeId(id) + "/" + partName() : id;
+    }
+
+    /** Returns the name of this part; empty unless the job has several parts. */
+    public String partName() {
+        return hasPeers() ? parts.get(position()).name() : "";
+    }
+
     /** Returns the id for messages, such as {@code j-abc} or {@code j-abc (slurm/12)}. */
     public String label() {
-        String own =
-                parts.size() > 1 ? wholeId(id) + "/" + parts.get(position()).name() : id;
-        return isOfSlurm() ? own + " (" + SLURM_PREFIX + slurmId + ")" : own;
+        return isOfSlurm() ? shownId() + " (" + SLURM_PREFIX + slurmId + ")" : shownId();
     }
 
     /** Returns the name of a job for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.node.jobs.PartSamples;
 import org.fulcrum.runtime.node.jobs.ScriptedJobMoves;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,22 @@ import org.junit.jupiter.api.io.TempDir;
 @SecondTier
 @Timeout(120)
 class JobVerbsTest {
+    @Test
+    void drainNamesAPartByItsJobAndItsFirstNode(@TempDir Path directory) throws Exception {
+        try (SmallCluster cluster = new SmallCluster(directory).start("n1")) {
+            cluster.awaitAllSeeEachOther("n1");
+            Job part = PartSamples.FIRST.newPart(1);
+            cluster.jobMoves("n1").open.add(new JobMoves.OpenMove(part, "n3", Optional.empty()));
+
+            String text = cluster.verb("n1", "drain", "n1", "--jobs", "--wait", "--deadline", "1s")
+                    .err();
+            assertTrue(text.contains("job j-aaaaaaaaaaaa/n2: is moving"), text);
+            String json = cluster.verb("n1", "drain", "n1", "--jobs", "--wait", "--deadline", "1s", "--json")
+                    .out();
+            assertTrue(json.contains("\"subject\": \"" + part.id() + "\""), json);
+        }
+    }
+
     @Test
     void drainWaitsForJobInDoubtAndForMovingJobAlsoAfterRestart(@TempDir Path directory) throws Exception {
         try (SmallCluster cluster = new SmallCluster(directory).start("n1").start("n2")) {

@@ -91,7 +91,7 @@ record NeedRow(
                 .or(() -> figures.map(
                         program -> Formats.program(program.command(), COMMAND_CHARACTERS) + "  " + program.key()))
                 .or(() -> cluster.jobs().shortName(need.subject()))
-                .orElse(need.subject());
+                .orElse(need.shownId());
         return new NeedRow(
                 need.subject(),
                 name,
@@ -102,9 +102,9 @@ record NeedRow(
                 job);
     }
 
-    /** Returns the name of a job with its user and its size. */
+    /** Returns the name of a job or a part with its user and its size. */
     static String name(JobEntry job) {
-        return job.name() + "  (" + PlainText.of(job.job().user())
+        return job.nameWithPart() + "  (" + PlainText.of(job.job().user())
                 + (job.job().members().size() > 1 ? ", " + job.job().members().size() + " processes)" : ")");
     }
 

@@ -40,7 +40,8 @@ public record JobSnapshot(
      * The parts of a job with a job network, as one part knows them.
      *
      * @param wholeId the id of the whole job, which is also the id of its first part
-     * @param known all parts in their order, if the first part reports; otherwise only the reporting part
+     * @param known all parts in their order, if the first part reports now; otherwise, and in the past, only the
+     *     reporting part
      */
     public record Parts(String wholeId, List<Part> known) {
         /** Copies the list. */

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.api.job;
 
+import java.util.Objects;
+
 /**
  * Something that would notice if the machine of a node was switched off.
  *
@@ -7,8 +9,9 @@ package org.fulcrum.runtime.api.job;
  *     arriving
  * @param text why the node is needed
  * @param underWay whether the need will end without help; a node of release 0.2 does not report this
+ * @param shownId the subject as people see it; a part of a job is {@code JOB/NODE}
  */
-public record NodeNeed(Kind kind, String subject, String text, boolean underWay) {
+public record NodeNeed(Kind kind, String subject, String text, boolean underWay, String shownId) {
     /** The kinds of needs. */
     public enum Kind {
         /** A job has its home on the node. */
@@ -23,6 +26,16 @@ public record NodeNeed(Kind kind, String subject, String text, boolean underWay)
 
     /** The only need of a node that has just begun a drain of its jobs. */
     public static final NodeNeed UNCHECKED = new NodeNeed(Kind.JOB, "", "the jobs have not been checked yet", true);
+
+    /** Nodes of release 0.2 report no shown id. */
+    public NodeNeed {
+        shownId = Objects.requireNonNullElse(shownId, subject);
+    }
+
+    /** Creates a need that shows its subject unchanged. */
+    public NodeNeed(Kind kind, String subject, String text, boolean underWay) {
+        this(kind, subject, text, underWay, subject);
+    }
 
     /** Creates a need that stays until somebody acts, or until the job ends. */
     public NodeNeed(Kind kind, String subject, String text) {
@@ -39,6 +52,11 @@ public record NodeNeed(Kind kind, String subject, String text, boolean underWay)
         return new NodeNeed(Kind.JOB, jobId, "is moving", true);
     }
 
+    /** Returns this need with another shown id. */
+    public NodeNeed shownAs(String id) {
+        return new NodeNeed(kind, subject, text, underWay, id);
+    }
+
     /** Returns the need as one line for people. */
     public String describe() {
         String noun = switch (kind) {
@@ -47,6 +65,6 @@ public record NodeNeed(Kind kind, String subject, String text, boolean underWay)
             case PROCESS -> "process ";
             case GUEST -> "guest ";
         };
-        return subject.isEmpty() ? text : noun + subject + ": " + text;
+        return subject.isEmpty() ? text : noun + shownId + ": " + text;
     }
 }

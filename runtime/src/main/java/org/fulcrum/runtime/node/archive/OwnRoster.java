@@ -100,8 +100,8 @@ final class OwnRoster {
                         && entry.pids().stream().anyMatch(pids::contains));
         List<Roster.Entry> entries = Stream.concat(
                         jobs.stream()
-                                .map(job ->
-                                        new Roster.Entry(JobLabel.of(job), members.getOrDefault(job.id(), Set.of()))),
+                                .map(job -> new Roster.Entry(
+                                        JobLabel.of(job), members.getOrDefault(job.id(), Set.of()), job.partName())),
                         ended)
                 .limit(MAX_JOBS)
                 .toList();

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.archive;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -10,6 +11,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.membership.Visibility;
 
 /**
@@ -19,11 +21,23 @@ import org.fulcrum.runtime.node.membership.Visibility;
  * @param others the managed processes without a job
  */
 record Roster(String node, long incarnation, List<Entry> jobs, Set<Integer> others) {
-    /** A job and its managed processes. */
-    record Entry(JobLabel job, Set<Integer> pids) {
+    /**
+     * A job and its managed processes.
+     *
+     * @param part the name of the part, if the job has several; else empty, also in the rosters of earlier releases
+     */
+    record Entry(JobLabel job, Set<Integer> pids, String part) {
         Entry {
             PackedJson.requireFields(job);
             pids = Set.copyOf(pids);
+            part = Objects.requireNonNullElse(part, "");
+        }
+
+        Optional<JobSnapshot.Parts> parts() {
+            return part.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new JobSnapshot.Parts(
+                            Job.wholeId(job.id()), List.of(new JobSnapshot.Part(part, job.id()))));
         }
     }
 
@@ -56,7 +70,7 @@ record Roster(String node, long incarnation, List<Entry> jobs, Set<Integer> othe
                 incarnation,
                 jobs.stream()
                         .filter(entry -> view.seesProgramsOf(entry.job.uid()))
-                        .map(entry -> new Entry(entry.job.visibleTo(view), entry.pids))
+                        .map(entry -> new Entry(entry.job.visibleTo(view), entry.pids, entry.part))
                         .toList(),
                 others);
     }
@@ -86,7 +100,11 @@ record Roster(String node, long incarnation, List<Entry> jobs, Set<Integer> othe
                             snapshot.takenAt().minusMillis(first.aliveMillis()),
                             Optional.empty(),
                             "",
-                            List.of()));
+                            List.of(),
+                            Optional.empty(),
+                            "",
+                            Optional.empty(),
+                            entry.parts()));
         });
     }
 }

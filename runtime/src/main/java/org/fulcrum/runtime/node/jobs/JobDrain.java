@@ -149,7 +149,7 @@ final class JobDrain {
         String id = order.job().id();
         try {
             MoveResult result = hibernates ? mover.moveOrStore(order) : mover.move(order);
-            result.warnings().forEach(warning -> storeWarning(id, warning));
+            result.warnings().forEach(warning -> storeWarning(order.job(), warning));
             if (!result.succeeded()) {
                 mover.transports().apply(order.job()).seekRoom(order.job(), result, JobMover.isTemporary(result));
                 storeFailure(
@@ -168,11 +168,11 @@ final class JobDrain {
     }
 
     /** A stream that still needs this node is a need and no warning, and {@code --nohup} frees streams on purpose. */
-    private void storeWarning(String id, Reason warning) {
+    private void storeWarning(Job job, Reason warning) {
         if (!warning.code().equals(Obstacle.STREAM.code())) {
             warnings.add(
                     warnings.size() < MAX_WARNINGS
-                            ? "job " + id + ": " + warning.text()
+                            ? "job " + job.shownId() + ": " + warning.text()
                             : "more jobs have warnings; see `fulcrum events`");
         }
     }
@@ -240,6 +240,7 @@ final class JobDrain {
             }
             steps.add(new JobDrainPlan.Step(
                     job.id(),
+                    job.shownId(),
                     Job.title(job.slurmId(), job.name()),
                     job.user(),
                     job.command(),

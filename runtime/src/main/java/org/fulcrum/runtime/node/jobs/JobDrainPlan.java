@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record JobDrainPlan(String node, List<Step> jobs, List<String> needs, List<NodeNeed> needDetails) {
     /**
-     * One job. The name of a job of Slurm begins with its id there. {@code to} is null if the job would stay, and
-     * {@code (storage)} if it would hibernate. With {@code lacksRoom}, the job would stay, but could hibernate.
+     * One job. The shown id of a part is {@code JOB/NODE}. The name of a job of Slurm begins with its id there.
+     * {@code to} is null if the job would stay, and {@code (storage)} if it would hibernate. With {@code lacksRoom},
+     * the job would stay, but could hibernate.
      */
     public record Step(
             String id,
+            String shownId,
             String name,
             String user,
             String command,

@@ -1,11 +1,14 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -42,10 +45,22 @@ record SwitchOffCheck(
         registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, NodeNeed.moving(id)));
         addOpenMoves(jobs);
         slurm.ofHandovers().forEach(need -> jobs.put(need.subject(), need));
-        List<NodeNeed> needs = new ArrayList<>(jobs.values());
+        List<NodeNeed> needs = new ArrayList<>(withShownIds(jobs.values()));
         needs.addAll(lastingNeeds());
         slurm.ofOpenNode(areLeaving).ifPresent(needs::add);
         return needs;
+    }
+
+    /** The registry also knows the jobs that have left. Only its move knows a job that is arriving. */
+    private List<NodeNeed> withShownIds(Collection<NodeNeed> needs) {
+        Map<String, Job> moving = new HashMap<>();
+        moves.openMoves().forEach(move -> moving.put(move.job().id(), move.job()));
+        return needs.stream()
+                .map(need -> Optional.ofNullable(moving.get(need.subject()))
+                        .or(() -> registry.entry(need.subject()).map(JobEntry::job))
+                        .map(job -> need.shownAs(job.shownId()))
+                        .orElse(need))
+                .toList();
     }
 
     private NodeNeed leaving(Job job) {
@@ -75,7 +90,7 @@ record SwitchOffCheck(
 
     /** Returns the needs that no move of a drain ends. */
     List<NodeNeed> lastingNeeds() {
-        return Stream.concat(callers.needs().stream(), processesWithoutJob().stream())
+        return Stream.concat(withShownIds(callers.needs()).stream(), processesWithoutJob().stream())
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.Gson;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,8 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.node.jobs.PartSamples;
 import org.junit.jupiter.api.Test;
 
 class OwnRosterTest {
@@ -52,6 +55,24 @@ class OwnRosterTest {
                 .map(roster -> roster.jobs().stream()
                         .flatMap(entry -> entry.pids().stream())
                         .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void pastHasThePartOfAJobAndReadsEarlierRosters() {
+        Job part = PartSamples.FIRST.newPart(1).withPids(7, 1, 0);
+        jobs.add(part);
+        Roster sent = own.due(ARCHIVISTS, 4).orElseThrow();
+        String json = new Gson().toJson(sent);
+
+        assertEquals(
+                Optional.of(
+                        new JobSnapshot.Parts(PartSamples.FIRST.id(), List.of(new JobSnapshot.Part("n2", part.id())))),
+                partsIn(json));
+        assertEquals(Optional.empty(), partsIn(json.replace(",\"part\":\"n2\"", "")));
+    }
+
+    private static Optional<JobSnapshot.Parts> partsIn(String roster) {
+        return new Gson().fromJson(roster, Roster.class).jobs().getFirst().parts();
     }
 
     @Test

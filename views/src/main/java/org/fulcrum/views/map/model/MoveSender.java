@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -40,6 +41,9 @@ public final class MoveSender {
 
     /** The actions that cancel the orders in progress, the latest order last. */
     private final SequencedMap<Object, Runnable> inProgress = new LinkedHashMap<>();
+
+    /** The ids of the whole jobs whose hibernation or resume is not answered yet. */
+    private final Set<String> storageOrders = new HashSet<>();
 
     MoveSender(Operator operator, MapModel model, Notice.Board notices, Executor fxThread) {
         this.operator = operator;
@@ -78,32 +82,59 @@ public final class MoveSender {
                         Notice.of(Notice.Tone.WARNING, "The move of " + key + " was not cancelled: " + why)));
     }
 
-    /** Cancels the move, the handover or the resume of a job. */
+    /** Cancels the move, the handover or the resume of a job. A hibernation or a resume is cancelled for all parts. */
     public void cancelJob(String id) {
         model.job(id).ifPresent(job -> {
-            Optional<Activity> move = model.move(job);
             boolean isOwn = model.isOrdered(job);
-            if (!isOwn
+            boolean isForAllParts = job.hasParts() && usesStorage(job);
+            if (!isForAllParts
+                    && !isOwn
                     && !job.isStored()
                     && !job.isMoving()
-                    && move.flatMap(Activity::job).isEmpty()) {
+                    && model.move(job).flatMap(Activity::job).isEmpty()) {
                 cancel(job.total().key());
                 return;
             }
+            String name = isForAllParts ? job.wholeName() : job.shortName();
             Answer.deliver(
-                    move.filter(running -> running.from().equals(MoveCost.STORAGE))
-                            .map(resume -> operator.jobs().cancelResume(resume.to(), id))
-                            .orElseGet(() -> operator.jobs().cancel(job.job().key())),
+                    (isForAllParts ? job.reportedParts() : List.of(job))
+                            .stream()
+                                    .map(this::cancelPart)
+                                    .reduce(MoveSender::anySuccess)
+                                    .orElseThrow(),
                     fxThread,
                     _ -> {
                         if (!isOwn) {
-                            notices.show(
-                                    Notice.of(Notice.Tone.NEUTRAL, "Cancelled the move of " + job.shortName() + "."));
+                            notices.show(Notice.of(Notice.Tone.NEUTRAL, "Cancelled the move of " + name + "."));
                         }
                     },
-                    why -> notices.show(Notice.of(
-                            Notice.Tone.WARNING, "The move of " + job.shortName() + " was not cancelled: " + why)));
+                    why -> notices.show(
+                            Notice.of(Notice.Tone.WARNING, "The move of " + name + " was not cancelled: " + why)));
         });
+    }
+
+    /** Returns whether a job is on its way into the checkpoint directory, or out of it. */
+    private boolean usesStorage(JobEntry job) {
+        return storageOrders.contains(job.wholeId())
+                || job.reportedParts().stream()
+                        .anyMatch(part -> part.isStored()
+                                || model.move(part)
+                                        .filter(move -> move.from().equals(MoveCost.STORAGE)
+                                                || move.to().equals(MoveCost.STORAGE))
+                                        .isPresent());
+    }
+
+    private CompletableFuture<String> cancelPart(JobEntry part) {
+        return model.move(part)
+                .filter(running -> running.from().equals(MoveCost.STORAGE))
+                .map(resume -> operator.jobs().cancelResume(resume.to(), part.id()))
+                .orElseGet(() -> operator.jobs().cancel(part.job().key()));
+    }
+
+    /** A part whose move has ended refuses. So only the refusal of all parts is a failure, and the first one counts. */
+    private static CompletableFuture<String> anySuccess(
+            CompletableFuture<String> first, CompletableFuture<String> second) {
+        return first.exceptionallyCompose(_ -> second.exceptionallyCompose(_ -> first));
     }
 
     /** Gives a job a new home, stores it in {@code JobCommands.STORAGE}, or lets a stored job resume. */
@@ -125,10 +156,16 @@ public final class MoveSender {
             JobOrder order = new JobOrder(job, to, isForced);
             Consumer<Notice> answered = notice -> {
                 inProgress.remove(id);
+                if (order.usesStorage()) {
+                    storageOrders.remove(job.wholeId());
+                }
                 order.parts().forEach(part -> model.ordered(part, false));
                 notices.show(notice);
             };
             inProgress.put(id, () -> cancelJob(id));
+            if (order.usesStorage()) {
+                storageOrders.add(job.wholeId());
+            }
             order.parts().forEach(part -> model.ordered(part, true));
             Answer.deliver(
                     order.send(operator.jobs()),

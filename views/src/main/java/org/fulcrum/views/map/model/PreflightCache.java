@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.views.kit.data.Answer;
+import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 
 /**
@@ -67,14 +68,20 @@ final class PreflightCache {
                 listener);
     }
 
-    /** Does the same for a new home of a job. */
+    /** Does the same for a new home of a job. The check of a hibernation is for all parts. */
     void request(JobEntry job, String node, Consumer<Preflight> listener) {
         if (job.home().equals(node)) {
             listener.accept(new Preflight.SameNode());
             return;
         }
         JobKey key = job.job().key();
-        request(new Question(key, 0, node), () -> operator.jobs().explain(key, new Destination.Node(node)), listener);
+        Destination to = new Destination.Node(node);
+        request(
+                new Question(key, 0, node),
+                () -> to.equals(JobCommands.STORAGE)
+                        ? job.wholeJob().explain(operator.jobs(), to)
+                        : operator.jobs().explain(key, to),
+                listener);
     }
 
     private void request(Question question, Supplier<CompletableFuture<Verdict>> ask, Consumer<Preflight> listener) {

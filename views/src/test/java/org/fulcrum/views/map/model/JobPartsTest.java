@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
@@ -109,6 +110,58 @@ class JobPartsTest {
         assertEquals(3, jobs.requests.size());
         assertTrue(notices.getLast().text().startsWith("job pool (ada) was not moved"));
         assertFalse(model.isMoving(model.job("j-1").orElseThrow()));
+    }
+
+    @Test
+    void cancelOfAHibernationReachesAllPartsAndToleratesOneRefusal() {
+        showRunning("");
+        controller.moves().moveJob("j-1p1", JobCommands.STORAGE);
+
+        controller.moves().cancelJob("j-1p1");
+        jobs.answer("cancel j-1", new OperatorException("not-moving", "no move is in progress"));
+        jobs.answer("cancel j-1p1", MoveCost.STORAGE);
+
+        assertEquals(List.of(), notices);
+    }
+
+    @Test
+    void cancelOfAnotherUsersResumeReachesAllParts() {
+        showStored("");
+
+        controller.moves().cancelJob("j-1");
+        jobs.answer("cancel j-1p1", new OperatorException("not-moving", "second"));
+        jobs.answer("cancel j-1", new OperatorException("not-moving", "first"));
+
+        assertEquals(
+                "The move of job pool (ada) was not cancelled: first",
+                notices.getLast().text());
+    }
+
+    @Test
+    void cancelOfANewHomeIsForOnePart() {
+        showRunning("");
+        controller.moves().moveJob("j-1p1", new Destination.Node("n2"));
+
+        controller.moves().cancelJob("j-1p1");
+
+        assertEquals(List.of("move j-1p1 n2", "cancel j-1p1"), jobs.requests);
+    }
+
+    @Test
+    void verdictOverTheShelfHasTheBlockerOfAnotherPart() {
+        List<Preflight> answers = new ArrayList<>();
+        new PreflightCache(operator, Runnable::run, () -> 0)
+                .request(showRunning("").job("j-1p1").orElseThrow(), MoveCost.STORAGE, answers::add);
+
+        jobs.answer("explain j-1p1 " + MoveCost.STORAGE, Verdict.of(List.of(), 2, 0));
+        jobs.answer(
+                "explain j-1 " + MoveCost.STORAGE,
+                Verdict.of(List.of(Reason.blocker("job-socket", "has a socket")), 1, 0));
+
+        assertEquals(
+                new Preflight.Answered(
+                        Verdict.of(List.of(Reason.blocker("job-socket", "part n1: has a socket")), 3, 0)),
+                answers.getLast());
     }
 
     @Test

@@ -155,8 +155,9 @@ final class JobTables {
         Table table = new Table("JOB/GUEST", "TO", ">MEMORY", "COMMAND");
         List<String> notes = new ArrayList<>();
         for (JsonObject job : Tables.objects(plan, "jobs")) {
+            String id = Tables.text(job, job.has("shownId") ? "shownId" : "id"); // release 0.2 sends no shown id
             table.row(
-                    Tables.text(job, "id"),
+                    id,
                     job.get("to").isJsonNull() ? "(stays)" : Tables.text(job, "to"),
                     ByteSize.of(Tables.longValue(job, "bytes")),
                     job.get("name") instanceof JsonPrimitive name
@@ -164,7 +165,7 @@ final class JobTables {
                             ? Tables.text(job, "name") + " of " + Tables.text(job, "user")
                             : Tables.text(job, "command"));
             Tables.objects(job, "reasons")
-                    .forEach(reason -> notes.add("job " + Tables.text(job, "id") + ": "
+                    .forEach(reason -> notes.add("job " + id + ": "
                             + Tables.text(reason, "severity").toLowerCase(Locale.ROOT) + ": "
                             + Tables.text(reason, "text")));
         }
