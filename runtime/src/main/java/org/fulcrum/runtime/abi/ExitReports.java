@@ -10,7 +10,6 @@ public final class ExitReports {
     public static final int PIDFD_INFO_BYTES = 64;
     public static final int PIDFD_INFO_EXIT_CODE = 60;
 
-    public static final int AF_NETLINK = 16;
     public static final int NETLINK_CONNECTOR = 11;
     public static final int NLMSG_DONE = 3;
     public static final int CN_IDX_PROC = 1;

@@ -113,9 +113,7 @@ final class OpenQuestions {
         try {
             return reply.get(RESERVE_TIMEOUT_MILLIS + 1000, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof OperatorException known
-                    ? known
-                    : new OperatorException("internal", String.valueOf(failed.getCause()));
+            throw Answers.errorOf(failed);
         } catch (TimeoutException late) {
             throw new OperatorException("no-answer", "node " + node + " did not answer");
         } catch (InterruptedException stopped) {

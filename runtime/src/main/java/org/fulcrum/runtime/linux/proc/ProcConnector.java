@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux.proc;
 
+import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -29,7 +31,7 @@ final class ProcConnector implements AutoCloseable {
         long fd = seesPidsOfMachine()
                 ? Kernel.call(
                         Nr.SOCKET,
-                        ExitReports.AF_NETLINK,
+                        AF_NETLINK,
                         SocketFlags.SOCK_DGRAM | SocketFlags.SOCK_CLOEXEC,
                         ExitReports.NETLINK_CONNECTOR)
                 : -1;
@@ -55,7 +57,7 @@ final class ProcConnector implements AutoCloseable {
     }
 
     private boolean bind() {
-        message.buffer().putInt(ExitReports.AF_NETLINK).putInt(0).putInt(ExitReports.CN_IDX_PROC);
+        message.buffer().putInt(AF_NETLINK).putInt(0).putInt(ExitReports.CN_IDX_PROC);
         return Kernel.call(Nr.BIND, fd, message.address(), ADDRESS_BYTES) == 0;
     }
 

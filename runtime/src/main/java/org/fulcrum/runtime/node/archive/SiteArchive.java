@@ -10,9 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.fulcrum.runtime.api.Archive;
@@ -25,6 +23,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
@@ -168,12 +167,12 @@ public final class SiteArchive implements Archive {
     /** Returns the answers by node, in the order of the nodes. Fails only if no node answers. */
     private <T> Map<String, T> askAll(List<String> nodes, Query query, Class<T> type) throws OperatorException {
         Map<String, CompletableFuture<T>> pending = new LinkedHashMap<>();
-        nodes.forEach(node -> pending.put(node, onNewThread(() -> ask(node, query, type))));
+        nodes.forEach(node -> pending.put(node, Answers.onNewThread(() -> ask(node, query, type))));
         Map<String, T> answers = new LinkedHashMap<>();
         OperatorException failure = noNode();
         for (Map.Entry<String, CompletableFuture<T>> entry : pending.entrySet()) {
             try {
-                answers.put(entry.getKey(), join(entry.getValue()));
+                answers.put(entry.getKey(), Answers.await(entry.getValue()));
             } catch (OperatorException silent) {
                 failure = silent;
             }
@@ -206,17 +205,7 @@ public final class SiteArchive implements Archive {
 
     private ControlMessage.ArchiveAnswer await(String node, LongFunction<ControlMessage.Question> question)
             throws OperatorException {
-        return join(membership.controlPlane().requests().askArchive(node, question, view.reader()));
-    }
-
-    private static <T> T join(CompletableFuture<T> answer) throws OperatorException {
-        try {
-            return answer.join();
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof OperatorException known
-                    ? known
-                    : new OperatorException("internal", String.valueOf(failed.getCause()));
-        }
+        return Answers.await(membership.controlPlane().requests().askArchive(node, question, view.reader()));
     }
 
     private static OperatorException noNode() {
@@ -224,20 +213,6 @@ public final class SiteArchive implements Archive {
     }
 
     private <T> CompletableFuture<T> async(Reading<T> reading) {
-        return onNewThread(() -> reading.read(SiteView.of(membership)));
-    }
-
-    private static <T> CompletableFuture<T> onNewThread(Callable<T> work) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return work.call();
-                    } catch (OperatorException refused) {
-                        throw new CompletionException(refused);
-                    } catch (Exception failed) {
-                        throw new CompletionException(new OperatorException("internal", failed.toString()));
-                    }
-                },
-                Thread::startVirtualThread);
+        return Answers.onNewThread(() -> reading.read(SiteView.of(membership)));
     }
 }

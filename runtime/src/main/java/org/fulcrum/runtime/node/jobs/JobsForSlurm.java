@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.WholeJob;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.node.requeue.LocalJobs;
@@ -140,12 +141,12 @@ record JobsForSlurm(
                 .findFirst()
                 .orElseThrow(() -> new OperatorException(
                         "not-now", "the first part of job " + order.job() + " does not run now; try again"));
-        return SiteJobs.await(send(leader, order));
+        return Answers.await(send(leader, order));
     }
 
     @Override
     public MoveResult askAll(List<String> nodes, JobRequest.StoreParts order) throws OperatorException {
-        return SiteJobs.await(
+        return Answers.await(
                 WholeJob.together(nodes.stream().map(node -> send(node, order)).toList()));
     }
 

@@ -9,18 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeRelease;
-import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.security.Caller;
 
@@ -173,16 +169,5 @@ public record SiteJobs(Membership membership) {
     /** Returns whether this node does the work for stored jobs that only one node of the site must do. */
     boolean isFirstStoringNode() {
         return storingNodes().stream().sorted().findFirst().equals(Optional.of(membership.name()));
-    }
-
-    /** Waits for the result of an order to other nodes, and throws their refusal. */
-    static MoveResult await(CompletableFuture<MoveResult> result) throws OperatorException {
-        try {
-            return result.join();
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof OperatorException known
-                    ? known
-                    : new OperatorException("internal", Failures.describe(failed));
-        }
     }
 }

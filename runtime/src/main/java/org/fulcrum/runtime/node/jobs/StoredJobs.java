@@ -22,6 +22,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
@@ -247,7 +248,7 @@ record StoredJobs(
     }
 
     private MoveResult ask(String node, JobRequest.Resume request, Caller caller) throws OperatorException {
-        return SiteJobs.await(site.membership()
+        return Answers.await(site.membership()
                 .controlPlane()
                 .requests()
                 .moveJob(

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.node.requests;
 
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.Destination;
@@ -12,6 +11,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.PartOrders;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.jobs.JobRow;
 
@@ -26,22 +26,6 @@ record CommandOrders(JobAccess site, FoundJob found, RequestFields fields) imple
 
     private static final long KILL_PAUSE_NANOS = 250_000_000;
 
-    private interface Question<T> {
-        T ask() throws OperatorException;
-    }
-
-    private static <T> CompletableFuture<T> onNewThread(Question<T> question) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return question.ask();
-                    } catch (OperatorException refused) {
-                        throw new CompletionException(refused);
-                    }
-                },
-                Thread::startVirtualThread);
-    }
-
     static JobRequest.Move move(String id, int pid, String to, RequestFields fields) {
         return new JobRequest.Move(id, pid, to, fields.flag("nohup"), fields.flag("allowCpuMismatch"));
     }
@@ -49,7 +33,7 @@ record CommandOrders(JobAccess site, FoundJob found, RequestFields fields) imple
     /** A node with the empty name asks about a move to any node. */
     @Override
     public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return onNewThread(() -> JobJson.GSON.fromJson(
+        return Answers.onNewThread(() -> JobJson.GSON.fromJson(
                 site.ask(job.home(), new JobRequest.Explain(move(job.id(), job.pid(), to.word(), fields))),
                 Verdict.class));
     }
@@ -78,7 +62,7 @@ record CommandOrders(JobAccess site, FoundJob found, RequestFields fields) imple
                 .filter(row -> row.id().equals(job.id()))
                 .findFirst()
                 .orElseThrow();
-        return onNewThread(() -> signalWithRetries(known, signal));
+        return Answers.onNewThread(() -> signalWithRetries(known, signal));
     }
 
     private int signalWithRetries(JobRow known, int signal) throws OperatorException {
@@ -108,6 +92,6 @@ record CommandOrders(JobAccess site, FoundJob found, RequestFields fields) imple
 
     @Override
     public CompletableFuture<Boolean> hasEnded(JobKey job) {
-        return onNewThread(() -> site.knownJob(job.id()).ended() != null);
+        return Answers.onNewThread(() -> site.knownJob(job.id()).ended() != null);
     }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 
@@ -59,9 +60,7 @@ final class LocalReplies {
             Thread.currentThread().interrupt();
             throw new OperatorException("stopping", "the node is stopping");
         } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof OperatorException known
-                    ? known
-                    : new OperatorException("internal", String.valueOf(failed.getCause()));
+            throw Answers.errorOf(failed);
         }
     }
 
