@@ -9,10 +9,10 @@
  * the first frame only as the owner. Its child executes LAUNCHER, this node's fulcrum-run, which registers at SOCKET
  * and becomes the program.
  *
- * For the first part of a job with a job network, the words `first HOLDER` come first. The other parts, and the first part
+ * For the first part of a job with a job network, the words `first CARETAKER` come first. The other parts, and the first part
  * of a job of Slurm (../slurm/script.h), have the orders
  *
- *   part|script HOLDER TOOLS JOB NAME=VALUE… OWNER…
+ *   part|script CARETAKER TOOLS JOB NAME=VALUE… OWNER…
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -41,7 +41,7 @@
 #define MAX_TEXT_BYTES (8 << 20)
 
 enum { KEY, RUNTIME, CONNECTION, LAUNCHER, SOCKET, OWNER };
-enum { HOLDER = 1, TOOLS, JOB, VARIABLES };
+enum { CARETAKER = 1, TOOLS, JOB, VARIABLES };
 
 /* A growing list of texts that ends with NULL. */
 struct texts {
@@ -342,7 +342,7 @@ static _Noreturn void start_part(struct texts order, bool is_script)
 	setsid();
 	if (is_script)
 		script_connect(order.items[JOB]);
-	part_enter(order.items[HOLDER]);
+	part_enter(order.items[CARETAKER]);
 	while (owner < order.count && strchr(order.items[owner], '=') != NULL)
 		owner++;
 	owner_become((int)(order.count - owner), order.items + owner);
@@ -371,9 +371,9 @@ static struct texts read_order(void)
 	}
 	if (length >= 0 && order.count > VARIABLES && (strcmp(order.items[0], "part") == 0 || strcmp(order.items[0], "script") == 0))
 		start_part(order, strcmp(order.items[0], "script") == 0);
-	if (length >= 0 && order.count > HOLDER && strcmp(order.items[0], "first") == 0) {
-		part_enter(order.items[HOLDER]);
-		order = (struct texts){order.items + HOLDER + 1, order.count - HOLDER - 1};
+	if (length >= 0 && order.count > CARETAKER && strcmp(order.items[0], "first") == 0) {
+		part_enter(order.items[CARETAKER]);
+		order = (struct texts){order.items + CARETAKER + 1, order.count - CARETAKER - 1};
 	}
 	if (length < 0 || order.count <= OWNER || strlen(order.items[KEY]) != TLS_KEY_BYTES)
 		errx(EX_USAGE, "only the runtime uses this program; use `fulcrum run --home best`");

@@ -16,13 +16,13 @@
 /* The number of the pidfd in the server of the first part. */
 #define FIRST_PROCESS 3
 
-void part_enter(const char *holder_pid)
+void part_enter(const char *caretaker_pid)
 {
-	int holder = (int)syscall(SYS_pidfd_open, atoi(holder_pid), 0);
+	int caretaker = (int)syscall(SYS_pidfd_open, atoi(caretaker_pid), 0);
 
-	if (holder < 0 || setns(holder, CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWNS) != 0)
+	if (caretaker < 0 || setns(caretaker, CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWNS) != 0)
 		err(EX_OSERR, "cannot enter the job network");
-	close(holder);
+	close(caretaker);
 }
 
 static _Noreturn void become_server(const char *tools, const char *first_process, char *const *variables)

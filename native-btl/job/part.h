@@ -3,7 +3,7 @@
 #define FULCRUM_PART_H
 
 /* Enters the network, the host name and the mounts that a process holds. Requires root. */
-void part_enter(const char *holder_pid);
+void part_enter(const char *caretaker_pid);
 
 /* Becomes the server of a part that runs no command of its own. `variables` ends with NULL. */
 _Noreturn void part_become_server(const char *tools, char *const *variables);

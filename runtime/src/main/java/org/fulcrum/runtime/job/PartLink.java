@@ -8,7 +8,7 @@ import org.fulcrum.runtime.linux.network.TcpState;
 /** The job network, as the examination of one part sees it. */
 public interface PartLink {
     /**
-     * Returns the namespace of the part. Its holder also has the part's host name, and the mounts of its first home.
+     * Returns the namespace of the part. Its caretaker also has the part's host name, and the mounts of its first home.
      */
     NetworkNamespace namespace();
 

@@ -56,12 +56,12 @@ public final class JobReception implements JobTickets {
     }
 
     @Override
-    public JobTicket expect(JobOwner owner, Identity callerNode, OptionalInt holderPid) {
+    public JobTicket expect(JobOwner owner, Identity callerNode, OptionalInt caretakerPid) {
         byte[] bits = new byte[KEY_BYTES];
         random.nextBytes(bits);
         String key = HexFormat.of().formatHex(bits);
         String number =
-                server.issueJobNumber(TOKEN_LIFE_MILLIS, stream -> start(stream, owner, callerNode, key, holderPid));
+                server.issueJobNumber(TOKEN_LIFE_MILLIS, stream -> start(stream, owner, callerNode, key, caretakerPid));
         return new JobTicket(host, server.port(), number + key);
     }
 
@@ -69,7 +69,7 @@ public final class JobReception implements JobTickets {
      * Passes the connection and its key on. The caller begins its TLS handshake only after OPENED, so nothing is
      * buffered here.
      */
-    private void start(FrameStream stream, JobOwner owner, Identity callerNode, String key, OptionalInt holderPid)
+    private void start(FrameStream stream, JobOwner owner, Identity callerNode, String key, OptionalInt caretakerPid)
             throws IOException {
         requireAllowed(callerNode);
         List<String> words = new ArrayList<>(List.of(
@@ -79,7 +79,7 @@ public final class JobReception implements JobTickets {
                 launcher.toString(),
                 localSocket.toString()));
         words.addAll(owner.words());
-        holderPid.ifPresent(holder -> words.addAll(0, List.of("first", Integer.toString(holder))));
+        caretakerPid.ifPresent(caretaker -> words.addAll(0, List.of("first", Integer.toString(caretaker))));
         int pid = JobUnits.start(jobProgram, words);
         connections.addJob(pid, callerNode.name());
         requireAllowed(callerNode); // the node may have been forbidden meanwhile; the error cuts the connection

@@ -8,7 +8,7 @@ public interface JobTickets {
     /**
      * Returns a ticket with which one job of this owner can start within 60 s, for a caller on a node.
      *
-     * @param holderPid for the first part of a job with a job network, the process that has its namespaces
+     * @param caretakerPid for the first part of a job with a job network, the process that has its namespaces
      */
-    JobTicket expect(JobOwner owner, Identity callerNode, OptionalInt holderPid);
+    JobTicket expect(JobOwner owner, Identity callerNode, OptionalInt caretakerPid);
 }

@@ -93,7 +93,7 @@ public final class JobExaminer implements AutoCloseable {
     }
 
     private Optional<Integer> holderPid() {
-        return node.link().map(link -> link.namespace().holder().pid());
+        return node.link().map(link -> link.namespace().caretaker().pid());
     }
 
     /** Returns an agent of root. */

@@ -97,7 +97,7 @@ public record JobContext(
             root.enter(
                     networks.create(record.job(), record.user(), record.moveId(), participant)
                             .namespace()
-                            .holder()
+                            .caretaker()
                             .pid(),
                     CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWNS);
         }

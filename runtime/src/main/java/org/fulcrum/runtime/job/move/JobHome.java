@@ -64,7 +64,7 @@ public interface JobHome {
     /**
      * Returns the ticket with which a caller on a node starts the first part of a job in the namespaces of a process.
      */
-    JobTicket expectPart(JobOwner owner, String callerNode, int holderPid);
+    JobTicket expectPart(JobOwner owner, String callerNode, int caretakerPid);
 
     /** Records that a job now runs on this node. A restarted runtime may repeat the call. The job may have ended. */
     void arrived(Job job);

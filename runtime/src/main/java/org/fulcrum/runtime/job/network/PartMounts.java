@@ -65,33 +65,33 @@ public record PartMounts(Path directory, Path shell) {
                 "HYDRA_HOST_FILE=" + directory + "/machinefile");
     }
 
-    /** The holder must have its new namespaces already. */
-    void create(Agent holder, Job job, JobParticipant participant) throws IOException {
+    /** The caretaker must have its new namespaces already. */
+    void create(Agent caretaker, Job job, JobParticipant participant) throws IOException {
         Files.createDirectories(directory);
-        holder.require("separating the part's mounts", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
-        holder.call(Nr.UMASK, 0);
-        mount(holder, "tmpfs", directory.toString(), "mode=755,size=4m");
+        caretaker.require("separating the part's mounts", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
+        caretaker.call(Nr.UMASK, 0);
+        mount(caretaker, "tmpfs", directory.toString(), "mode=755,size=4m");
         Stream.of("bin", "real", "sys")
-                .forEach(name -> holder.require("creating a directory of the part", Nr.MKDIR, pathOf(name), 0755));
-        write(holder, "fulcrum-part", 0755, Files.readString(shell, StandardCharsets.ISO_8859_1));
+                .forEach(name -> caretaker.require("creating a directory of the part", Nr.MKDIR, pathOf(name), 0755));
+        write(caretaker, "fulcrum-part", 0755, Files.readString(shell, StandardCharsets.ISO_8859_1));
         String names = lines(
                 job,
                 part -> part.address() + " "
                         + Stream.of(part.hostName(), part.hostName().split("\\.", 2)[0], part.name())
                                 .distinct()
                                 .collect(Collectors.joining(" ")));
-        write(holder, "parts", 0644, names);
-        write(holder, "hostfile", 0644, lines(job, part -> part.hostName() + " slots=" + part.processors()));
-        write(holder, "machinefile", 0644, lines(job, part -> part.hostName() + ":" + part.processors()));
-        write(holder, "hosts", 0644, names + KernelFiles.read(Path.of("/etc/hosts")));
-        bind(holder, pathOf("hosts"), "/etc/hosts");
+        write(caretaker, "parts", 0644, names);
+        write(caretaker, "hostfile", 0644, lines(job, part -> part.hostName() + " slots=" + part.processors()));
+        write(caretaker, "machinefile", 0644, lines(job, part -> part.hostName() + ":" + part.processors()));
+        write(caretaker, "hosts", 0644, names + KernelFiles.read(Path.of("/etc/hosts")));
+        bind(caretaker, pathOf("hosts"), "/etc/hosts");
         if (Files.exists(Path.of(UPSTREAM_RESOLVERS))
                 && KernelFiles.read(Path.of("/etc/resolv.conf")).contains("127.0.0.53")) {
-            bind(holder, UPSTREAM_RESOLVERS, "/etc/resolv.conf");
+            bind(caretaker, UPSTREAM_RESOLVERS, "/etc/resolv.conf");
         }
-        SHELLS.forEach(name -> replaceShell(holder, name));
-        participant.taskStarter().ifPresent(starter -> replaceStarter(holder, starter));
-        showOwnDevices(holder);
+        SHELLS.forEach(name -> replaceShell(caretaker, name));
+        participant.taskStarter().ifPresent(starter -> replaceStarter(caretaker, starter));
+        showOwnDevices(caretaker);
     }
 
     private static String lines(Job job, Function<Part, String> line) {
@@ -99,61 +99,62 @@ public record PartMounts(Path directory, Path shell) {
     }
 
     /** Scripts and sites also name the real programs by their paths. On Debian, rsh may be a link to ssh. */
-    private void replaceShell(Agent holder, String name) {
+    private void replaceShell(Agent caretaker, String name) {
         String real = "/usr/bin/" + name;
-        write(holder, "bin/" + name, 0755, "#!/bin/sh\nexec '" + pathOf("fulcrum-part") + "' " + name + " \"$@\"\n");
+        write(caretaker, "bin/" + name, 0755, "#!/bin/sh\nexec '" + pathOf("fulcrum-part") + "' " + name + " \"$@\"\n");
         if (Files.isRegularFile(Path.of(real), LinkOption.NOFOLLOW_LINKS)) {
-            write(holder, "real/" + name, 0755, "");
-            bind(holder, real, pathOf("real/" + name));
-            bind(holder, pathOf("bin/" + name), real);
+            write(caretaker, "real/" + name, 0755, "");
+            bind(caretaker, real, pathOf("real/" + name));
+            bind(caretaker, pathOf("bin/" + name), real);
         }
     }
 
     /** A new /sys would hide the mounts below the old one. So only its network devices replace those of the node. */
-    private void showOwnDevices(Agent holder) {
-        mount(holder, "sysfs", pathOf("sys"), "");
+    private void showOwnDevices(Agent caretaker) {
+        mount(caretaker, "sysfs", pathOf("sys"), "");
         Stream.of("/class/net", "/devices/virtual/net")
-                .forEach(path -> bind(holder, pathOf("sys") + path, "/sys" + path));
-        holder.call(Nr.UMOUNT2, pathOf("sys"), MNT_DETACH);
+                .forEach(path -> bind(caretaker, pathOf("sys") + path, "/sys" + path));
+        caretaker.call(Nr.UMOUNT2, pathOf("sys"), MNT_DETACH);
         HIDDEN.stream()
-                .filter(path -> holder.call(Nr.ACCESS, path, 0) == 0)
-                .forEach(path -> mount(holder, "tmpfs", path, "mode=755,size=4k"));
+                .filter(path -> caretaker.call(Nr.ACCESS, path, 0) == 0)
+                .forEach(path -> mount(caretaker, "tmpfs", path, "mode=755,size=4k"));
     }
 
     private String pathOf(String name) {
         return directory + "/" + name;
     }
 
-    private static void mount(Agent holder, String type, String point, String options) {
-        holder.require("mounting " + point + " for a part", Nr.MOUNT, type, point, type, MS_NOSUID | MS_NODEV, options);
+    private static void mount(Agent caretaker, String type, String point, String options) {
+        caretaker.require(
+                "mounting " + point + " for a part", Nr.MOUNT, type, point, type, MS_NOSUID | MS_NODEV, options);
     }
 
-    private static void bind(Agent holder, String source, String point) {
-        holder.require("mounting " + point + " for a part", Nr.MOUNT, source, point, 0, MS_BIND);
+    private static void bind(Agent caretaker, String source, String point) {
+        caretaker.require("mounting " + point + " for a part", Nr.MOUNT, source, point, 0, MS_BIND);
     }
 
-    private void write(Agent holder, String name, int mode, String bytes) {
+    private void write(Agent caretaker, String name, int mode, String bytes) {
         String action = "writing " + pathOf(name);
-        int fd = holder.require(action, Nr.OPEN, pathOf(name), O_WRONLY | O_CREAT | O_EXCL, mode);
+        int fd = caretaker.require(action, Nr.OPEN, pathOf(name), O_WRONLY | O_CREAT | O_EXCL, mode);
         for (int done = 0; done < bytes.length(); ) {
             String part = bytes.substring(done, Math.min(bytes.length(), done + PART_BYTES));
-            done += holder.require(action, Nr.WRITE, fd, part, part.length());
+            done += caretaker.require(action, Nr.WRITE, fd, part, part.length());
         }
-        holder.call(Nr.CLOSE, fd);
+        caretaker.call(Nr.CLOSE, fd);
     }
 
     /** The real program may find its libraries beside its own directory. */
-    private void replaceStarter(Agent holder, JobParticipant.TaskStarter starter) {
+    private void replaceStarter(Agent caretaker, JobParticipant.TaskStarter starter) {
         String real = "real/bin/" + starter.name();
-        write(holder, "bin/" + starter.name(), 0755, starter.script());
-        holder.require("creating a directory of the part", Nr.MKDIR, pathOf("real/bin"), 0755);
-        holder.require(
+        write(caretaker, "bin/" + starter.name(), 0755, starter.script());
+        caretaker.require("creating a directory of the part", Nr.MKDIR, pathOf("real/bin"), 0755);
+        caretaker.require(
                 "linking the libraries of " + starter.name(),
                 Nr.SYMLINK,
                 starter.program().resolveSibling("../lib").toString(),
                 pathOf("real/lib"));
-        write(holder, real, 0755, "");
-        bind(holder, starter.program().toString(), pathOf(real));
-        bind(holder, pathOf("bin/" + starter.name()), starter.program().toString());
+        write(caretaker, real, 0755, "");
+        bind(caretaker, starter.program().toString(), pathOf(real));
+        bind(caretaker, pathOf("bin/" + starter.name()), starter.program().toString());
     }
 }

@@ -148,13 +148,14 @@ public final class PartNetwork implements PartLink {
     }
 
     boolean owns(int pid) {
-        return Stream.of(record.holder(), record.exit()).anyMatch(process -> process.pid() == pid && process.exists());
+        return Stream.of(record.caretaker(), record.exit())
+                .anyMatch(process -> process.pid() == pid && process.exists());
     }
 
     boolean contains(int pid) {
         try {
-            return record.holder().exists()
-                    && FileStatus.isSameFile("ns/net", pid, record.holder().pid());
+            return record.caretaker().exists()
+                    && FileStatus.isSameFile("ns/net", pid, record.caretaker().pid());
         } catch (IOException ended) {
             return false;
         }
@@ -162,7 +163,7 @@ public final class PartNetwork implements PartLink {
 
     @Override
     public NetworkNamespace namespace() {
-        return new NetworkNamespace(record.holder());
+        return new NetworkNamespace(record.caretaker());
     }
 
     @Override
@@ -343,12 +344,12 @@ public final class PartNetwork implements PartLink {
     synchronized void remove() {
         isRemoved = true;
         record.exit().signal(SIGKILL);
-        if (record.holder().isAlive()) {
+        if (record.caretaker().isAlive()) {
             try (Devices devices = new Devices(namespace())) {
                 devices.remove(job().parts().get(job().position()).device());
             }
         }
-        record.holder().signal(SIGKILL);
+        record.caretaker().signal(SIGKILL);
         try {
             files.delete(record.name());
         } catch (IOException e) {

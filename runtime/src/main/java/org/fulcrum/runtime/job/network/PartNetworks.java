@@ -152,24 +152,24 @@ public final class PartNetworks {
         Part here = describeNode();
         Part part = job.parts().get(job.position());
         try (Agent root = Agent.start(programs);
-                Agent holder = Agent.start(programs)) {
-            NetworkNamespace namespace = enterNewNamespaces(holder, part);
-            mounts.create(holder, job, participant);
+                Agent caretaker = Agent.start(programs)) {
+            NetworkNamespace namespace = enterNewNamespaces(caretaker, part);
+            mounts.create(caretaker, job, participant);
             PacketFilter.setClosed(namespace, true);
-            int vni = createTunnel(holder, namespace, job, here);
+            int vni = createTunnel(caretaker, namespace, job, here);
             PartNetwork.addPeers(namespace, job);
             PartNetwork network = new PartNetwork(
                     files,
                     new NetworkRecord(
                             job,
-                            namespace.holder(),
+                            namespace.caretaker(),
                             startExit(root, user, job, here, namespace),
                             new PartRoute(job.position(), job.epoch(), moveId, node, here.address(), vni, false),
                             List.of(),
                             List.of()));
             try {
-                network.store(); // the record comes first, so that no holder outlives the runtime without one
-                holder.hold();
+                network.store(); // the record comes first, so that no caretaker outlives the runtime without one
+                caretaker.hold();
             } catch (RuntimeException e) {
                 network.remove();
                 throw e;
@@ -184,27 +184,27 @@ public final class PartNetworks {
         }
     }
 
-    private static NetworkNamespace enterNewNamespaces(Agent holder, Part part) {
-        holder.require("creating the namespaces of a part", Nr.UNSHARE, CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWNS);
-        holder.require(
+    private static NetworkNamespace enterNewNamespaces(Agent caretaker, Part part) {
+        caretaker.require("creating the namespaces of a part", Nr.UNSHARE, CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWNS);
+        caretaker.require(
                 "setting the host name of a part",
                 Nr.SETHOSTNAME,
                 part.hostName(),
                 part.hostName().length());
-        SETTINGS.forEach((name, value) -> holder.write("/proc/sys/net/ipv4/" + name, value.toString()));
+        SETTINGS.forEach((name, value) -> caretaker.write("/proc/sys/net/ipv4/" + name, value.toString()));
         if (Files.exists(Path.of("/proc/sys/net/ipv6"))) {
-            holder.write("/proc/sys/net/ipv6/conf/default/disable_ipv6", "1");
+            caretaker.write("/proc/sys/net/ipv6/conf/default/disable_ipv6", "1");
         }
-        return new NetworkNamespace(ProcessId.of(holder.localPid()));
+        return new NetworkNamespace(ProcessId.of(caretaker.localPid()));
     }
 
-    /** Returns the number of the new device. The guard exists before the device, and ends with the holder. */
-    private int createTunnel(Agent holder, NetworkNamespace namespace, Job job, Part here) {
+    /** Returns the number of the new device. The guard exists before the device, and ends with the caretaker. */
+    private int createTunnel(Agent caretaker, NetworkNamespace namespace, Job job, Part here) {
         try (DescriptorPool pool = new DescriptorPool();
                 Devices devices = new Devices(NetworkNamespace.ofNode())) {
-            int unusedCopy = holder.give(pool.add(PacketFilter.guardPort(
-                    "fulcrum-" + namespace.holder().pid() + "-"
-                            + namespace.holder().startTicks(),
+            int unusedCopy = caretaker.give(pool.add(PacketFilter.guardPort(
+                    "fulcrum-" + namespace.caretaker().pid() + "-"
+                            + namespace.caretaker().startTicks(),
                     PORT)));
             for (int tries = 1; ; tries++) {
                 int vni = random.nextInt(1, VNI_COUNT);

@@ -157,7 +157,7 @@ final class PartStarts implements PartLauncher {
                 .expectPart(
                         order.owner(),
                         order.callerNode(),
-                        network.namespace().holder().pid()));
+                        network.namespace().caretaker().pid()));
     }
 
     @Override
@@ -224,8 +224,9 @@ final class PartStarts implements PartLauncher {
                     Stream.of(
                                     List.of(
                                             order,
-                                            Integer.toString(
-                                                    network.namespace().holder().pid()),
+                                            Integer.toString(network.namespace()
+                                                    .caretaker()
+                                                    .pid()),
                                             context.networks()
                                                     .mounts()
                                                     .directory()

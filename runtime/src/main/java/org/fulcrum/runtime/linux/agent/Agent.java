@@ -211,7 +211,7 @@ public final class Agent implements SystemCalls, AutoCloseable {
 
     /** Lets the agent outlive the runtime. It keeps its namespaces and descriptors until it is killed. */
     public void hold() {
-        require("starting a holder of namespaces", ORDER_HOLD);
+        require("starting a caretaker of namespaces", ORDER_HOLD);
         close();
     }
 

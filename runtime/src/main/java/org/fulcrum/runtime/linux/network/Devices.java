@@ -104,7 +104,7 @@ public final class Devices implements AutoCloseable {
         return message.put(LINK_NAME, device.name)
                 .put(LINK_ADDRESS, device.mac)
                 .put(LINK_MTU, device.mtu)
-                .put(LINK_NAMESPACE, device.namespace.holder().pid());
+                .put(LINK_NAMESPACE, device.namespace.caretaker().pid());
     }
 
     private void create(Device device, String kind, Consumer<NetlinkMessage> settings) {
@@ -160,7 +160,7 @@ public final class Devices implements AutoCloseable {
         require(
                 "moving the device " + device,
                 request(NEW_LINK, 0, link(index(device), 0))
-                        .put(LINK_NAMESPACE, other.holder().pid()));
+                        .put(LINK_NAMESPACE, other.caretaker().pid()));
     }
 
     /** Removes a device if it exists. */

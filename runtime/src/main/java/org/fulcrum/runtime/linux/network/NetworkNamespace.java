@@ -12,8 +12,12 @@ import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 
-/** The network namespace of a process. A socket belongs to its namespace for life, whichever thread uses the socket. */
-public record NetworkNamespace(ProcessId holder) {
+/**
+ * The network namespace of a process. A socket belongs to its namespace for life, whichever thread uses the socket.
+ *
+ * @param caretaker the process that keeps the namespace alive
+ */
+public record NetworkNamespace(ProcessId caretaker) {
     /** Returns the namespace of the runtime. */
     public static NetworkNamespace ofNode() {
         return new NetworkNamespace(ProcessId.of((int) ProcessHandle.current().pid()));
@@ -23,7 +27,7 @@ public record NetworkNamespace(ProcessId holder) {
     public int socket(int domain, int type, int protocol) {
         IntSupplier creation = () -> (int) Kernel.call(Nr.SOCKET, domain, type | SOCK_CLOEXEC, protocol);
         return (int) Kernel.check(
-                holder.pid() == ProcessHandle.current().pid() ? creation.getAsInt() : inside(creation),
+                caretaker.pid() == ProcessHandle.current().pid() ? creation.getAsInt() : inside(creation),
                 "creating a socket in a job network");
     }
 
@@ -32,7 +36,7 @@ public record NetworkNamespace(ProcessId holder) {
         return CompletableFuture.supplyAsync(
                         () -> {
                             try (DescriptorPool pool = new DescriptorPool()) {
-                                long entered = Kernel.call(Nr.SETNS, pool.add(holder.open()), CLONE_NEWNET);
+                                long entered = Kernel.call(Nr.SETNS, pool.add(caretaker.open()), CLONE_NEWNET);
                                 return entered < 0 ? (int) entered : work.getAsInt();
                             }
                         },
@@ -42,6 +46,6 @@ public record NetworkNamespace(ProcessId holder) {
 
     /** Returns the text of a file in /proc/net; empty if there is none. */
     public String table(String name) {
-        return KernelFiles.read(Path.of("/proc/" + holder.pid() + "/net/" + name));
+        return KernelFiles.read(Path.of("/proc/" + caretaker.pid() + "/net/" + name));
     }
 }

@@ -430,9 +430,9 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     @Override
-    public JobTicket expectPart(JobOwner owner, String callerNode, int holderPid) {
+    public JobTicket expectPart(JobOwner owner, String callerNode, int caretakerPid) {
         return parts.tickets.expect(
-                owner, Identity.node(parts.membership.partnerSites().site(), callerNode), OptionalInt.of(holderPid));
+                owner, Identity.node(parts.membership.partnerSites().site(), callerNode), OptionalInt.of(caretakerPid));
     }
 
     @Override
