@@ -34,16 +34,7 @@ public final class Chaos {
             System.exit(0);
         }
         long startNanos = System.nanoTime();
-        Tally tally;
-        if (options.jobs()) {
-            try (Lab lab = ChaosLab.up(options)) {
-                tally = new JobChaos(lab, options).runAll();
-            }
-        } else {
-            try (ChaosLab lab = new ChaosLab(options)) {
-                tally = new ChaosRun(lab, options).runAll();
-            }
-        }
+        Tally tally = run(options);
         System.out.print(options.json() ? tally.json(options) + "\n" : tally.table(options));
         if (tally.isSuccess(options.faults())) {
             System.exit(0);
@@ -54,22 +45,37 @@ public final class Chaos {
         System.exit(1);
     }
 
+    private static Tally run(ChaosOptions options) throws InterruptedException {
+        if (options.subject() == ChaosOptions.Subject.PROGRAMS) {
+            try (ChaosLab lab = new ChaosLab(options)) {
+                return new ChaosRun(lab, options).runAll();
+            }
+        }
+        try (Lab lab = ChaosLab.up(options)) {
+            return options.subject() == ChaosOptions.Subject.JOBS
+                    ? new JobChaos(lab, options).runAll()
+                    : new PartChaos(lab, options).runAll();
+        }
+    }
+
     private static String help() {
         return """
-            usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--sites | --jobs] [--config LINE]... [--seed S] [--programs K] [--json]
+            usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--sites | --jobs | --parts] [--config LINE]... [--seed S] [--programs K] [--json]
 
             Moves programs at random between the three nodes of a separate lab. Each program must end with the same
             result as without moves. Any other result is printed as a divergence. The moves have random wanted
-                pauses, and a fifth of them is cancelled.
+            pauses, and a fifth of them is cancelled.
 
               --moves N      number of moves that must succeed, default %d
               --faults       pause and kill runtimes; cut links, let them flap, and drop packets in one direction
               --sites        make n1 and n2 one site, and n3 another
               --jobs         move and hibernate whole jobs; --faults then cuts the power of each machine at each fault point
+              --parts        move the parts of jobs with three nodes, two at once; --faults then causes an error, kills the
+                             runtime, or cuts the link at each fault point
               --config LINE  add KEY=VALUE to the configuration of all nodes, or 'NODE: KEY=VALUE' to that of one
               --vm           run n3 as a virtual machine with Debian's kernel and a basic processor; ten times slower
               --seed S       repeat the random choices of an earlier run; by default, the seed is new and is printed
-              --programs K   number of programs that run at the same time, default %d; with --jobs, default %d
+              --programs K   number of programs that run at the same time, default %d; with --jobs %d, with --parts %d
               --json         print JSON instead of the table
 
             Programs: %s.
@@ -79,6 +85,7 @@ public final class Chaos {
                 ChaosOptions.DEFAULT_MOVES,
                 ChaosOptions.DEFAULT_PROGRAMS,
                 JobKind.mix().size(),
+                ChaosOptions.DEFAULT_JOBS_WITH_PARTS,
                 String.join(
                         ", ", Programs.ALL.stream().map(Programs.Program::name).toList()),
                 String.join(

@@ -8,10 +8,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 
@@ -23,15 +25,18 @@ final class ChaosJob {
     private static final int STATUS = 7;
     private static final int UID = 61_000;
 
-    /** The caller stores the status of the job's first process, or of its stub. $1 is the command of the job. */
+    /**
+     * The caller stores the status of the job's first process, or of its stub. $1 is the job's command, and $2 has
+     * options.
+     */
     private static final String CALLER = """
-        fulcrum run -- sh -c "echo \\$FULCRUM_JOB >id; export PATH=/usr/bin:/bin LC_ALL=C; exec $1" >>errors 2>&1
+        fulcrum run $2 -- sh -c "echo \\$FULCRUM_JOB >id; export PATH=/usr/bin:/bin LC_ALL=C; exec $1" >>errors 2>&1
         echo $? >status
         """;
 
     private static final String START = """
         chown -R "$1" "$0" && chmod 755 "$0" && cd "$0" &&
-        setpriv --reuid "$1" --regid "$1" --clear-groups setsid -f bash -c "$2" caller "$3" </dev/null >/dev/null 2>&1
+        setpriv --reuid "$1" --regid "$1" --clear-groups setsid -f bash -c "$2" caller "$3" "$4" </dev/null >/dev/null 2>&1
         """;
 
     private static final String COMPARE_SCRATCH = """
@@ -55,7 +60,8 @@ final class ChaosJob {
         firstHome = home;
         directory = Files.createTempDirectory(lab.stateDirectory(), kind.label());
         String command = kind.install(directory);
-        lab.exec(home, "sh", "-c", START, directory.toString(), Integer.toString(UID), CALLER, command)
+        String options = kind == JobKind.RING ? "--nodes " + String.join(",", Chaos.NODES) : "";
+        lab.exec(home, "sh", "-c", START, directory.toString(), Integer.toString(UID), CALLER, command, options)
                 .requireSuccess();
         awaitProgress();
         if (lines("numbers").isEmpty()) {
@@ -104,6 +110,34 @@ final class ChaosJob {
         }
     }
 
+    /**
+     * Lets a node order the move of a part, and returns the cause of a failure. A part has the name of its first node.
+     */
+    Optional<String> movePart(String orderingNode, String part, String target) {
+        return order(orderingNode, "migrate", "--job", id + "/" + part, target);
+    }
+
+    /** Waits until all parts run, and returns their homes in the order of {@link Chaos#NODES}. */
+    List<String> awaitRunningParts() {
+        List<JsonObject> parts = new ArrayList<>();
+        ChaosLab.await(
+                "all parts of job " + id + " run",
+                () -> {
+                    parts.clear();
+                    rows(home)
+                            .flatMap(job -> job.getAsJsonArray("parts").asList().stream())
+                            .map(JsonElement::getAsJsonObject)
+                            .forEach(parts::add);
+                    return parts.stream()
+                                    .filter(part ->
+                                            part.get("state").getAsString().equals("running"))
+                                    .count()
+                            == Chaos.NODES.size();
+                },
+                () -> parts + " and the errors " + lines("errors"));
+        return parts.stream().map(part -> part.get("home").getAsString()).toList();
+    }
+
     /** Orders the hibernation of the job, and returns the cause of its failure. */
     Optional<String> hibernate() {
         return order(home, "hibernate", id);
@@ -141,19 +175,30 @@ final class ChaosJob {
         awaitListed(node, "stored on ");
     }
 
-    private void awaitListed(String node, String expected) {
-        Supplier<List<String>> listed = () -> lab.json(node, "jobs").getAsJsonArray().asList().stream()
+    private Stream<JsonObject> rows(String node) {
+        return lab.json(node, "jobs").getAsJsonArray().asList().stream()
                 .map(JsonElement::getAsJsonObject)
-                .filter(job -> job.get("id").getAsString().equals(id))
+                .filter(job -> job.get("id").getAsString().equals(id));
+    }
+
+    private void awaitListed(String node, String expected) {
+        Supplier<List<String>> listed = () -> rows(node)
                 .map(job -> job.get("state").getAsString() + " on "
                         + job.get("home").getAsString())
                 .toList();
         ChaosLab.await("job " + id + " is " + expected, () -> listed.get().contains(expected), listed::get);
     }
 
-    /** Lets the job end. Returns what is wrong with its result. */
-    Optional<String> finish() {
+    /** Lets the job end, and counts its result. */
+    void finish(Tally tally) {
         lab.exec(home, "touch", directory.resolve("end").toString()).requireSuccess();
+        wrongResult()
+                .ifPresentOrElse(
+                        wrong -> tally.addDivergence(kind.label(), wrong), () -> tally.countCorrectRun(kind.label()));
+    }
+
+    /** Waits for the end of the job. */
+    private Optional<String> wrongResult() {
         int status = lab.exec(home, ChaosLab.END_TIMEOUT, "fulcrum", "wait", id).status();
         return wrongOutput()
                 .or(() -> wrongStatus("`fulcrum wait`", Integer.toString(status)))

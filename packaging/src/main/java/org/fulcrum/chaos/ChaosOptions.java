@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param faults true to pause and kill runtimes and to disturb the network during the run
  * @param vm true if the last node is a virtual machine with another kernel and processor
  * @param sites true if n1 and n2 are one site, and n3 is another
- * @param jobs true to move whole jobs
+ * @param subject what the run moves
  * @param config lines for the configuration of all nodes, or of one node in the form {@code NODE: KEY=VALUE}
  * @param json true to print JSON
  * @param help true to print only the help
@@ -26,15 +26,23 @@ record ChaosOptions(
         boolean faults,
         boolean vm,
         boolean sites,
-        boolean jobs,
+        Subject subject,
         List<String> config,
         boolean json,
         boolean help) {
     static final int DEFAULT_MOVES = 300;
     static final int DEFAULT_PROGRAMS = 3;
+    static final int DEFAULT_JOBS_WITH_PARTS = 2;
     private static final int MAX_MOVES = 1_000_000;
     private static final int MAX_PROGRAMS = 64;
     private static final int MAX_SEED = 1 << 20;
+
+    /** What a run moves. */
+    enum Subject {
+        PROGRAMS,
+        JOBS,
+        PARTS
+    }
 
     /**
      * Parses a command line.
@@ -49,6 +57,7 @@ record ChaosOptions(
         boolean machine = false;
         boolean sites = false;
         boolean jobs = false;
+        boolean parts = false;
         List<String> config = new ArrayList<>();
         boolean json = false;
         boolean help = false;
@@ -62,6 +71,7 @@ record ChaosOptions(
                 case "--sites" -> sites = true;
                 case "--config" -> config.add(configLine(arguments, ++i));
                 case "--jobs" -> jobs = true;
+                case "--parts" -> parts = true;
                 case "--json" -> json = true;
                 case "-h", "--help" -> help = true;
                 default -> throw new IllegalArgumentException("unknown option '" + arguments[i] + "'");
@@ -70,12 +80,21 @@ record ChaosOptions(
         if (jobs && (machine || sites)) {
             throw new IllegalArgumentException("--jobs cannot be combined with --vm or --sites");
         }
+        if (parts && (jobs || machine || sites)) {
+            throw new IllegalArgumentException("--parts cannot be combined with --jobs, --vm or --sites");
+        }
         if (machine && faults) {
             throw new IllegalArgumentException(
                     "--vm and --faults cannot be combined: faults do not reach a virtual machine");
         }
-        int count = programs.orElse(jobs ? JobKind.mix().size() : DEFAULT_PROGRAMS);
-        return new ChaosOptions(moves, seed, count, faults, machine, sites, jobs, List.copyOf(config), json, help);
+        Subject subject = parts ? Subject.PARTS : jobs ? Subject.JOBS : Subject.PROGRAMS;
+        int count = programs.orElse(
+                switch (subject) {
+                    case PROGRAMS -> DEFAULT_PROGRAMS;
+                    case JOBS -> JobKind.mix().size();
+                    case PARTS -> DEFAULT_JOBS_WITH_PARTS;
+                });
+        return new ChaosOptions(moves, seed, count, faults, machine, sites, subject, List.copyOf(config), json, help);
     }
 
     private static String configLine(String[] arguments, int at) {

@@ -17,7 +17,7 @@ import org.fulcrum.lab.NodeRuntime;
 final class Faults implements AutoCloseable {
     private static final List<String> VICTIMS = Chaos.NODES;
     private static final long STOP_MILLIS = 3_000;
-    private static final long CUT_MILLIS = 2_000;
+    static final long CUT_MILLIS = 2_000;
 
     /** Max duration of a long fault of a link. The other nodes exclude a node after about 10 s. */
     private static final long MAX_OUTAGE_MILLIS = 15_000;
@@ -134,7 +134,8 @@ final class Faults implements AutoCloseable {
         }
     }
 
-    private static String[] others(String node) {
+    /** Returns the names of all other nodes. */
+    static String[] others(String node) {
         return Chaos.NODES.stream().filter(n -> !n.equals(node)).toArray(String[]::new);
     }
 

@@ -11,16 +11,12 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 
 /** One chaos run with whole jobs. With faults, each machine of a move loses its power at each fault point. */
 final class JobChaos {
-    /** A job ends after this many rounds of moves on average, and a new job takes its place. */
-    private static final int MEAN_ROUNDS = 12;
 
-    private static final int MAX_ROUNDS_WITHOUT_MOVE = 100;
     /** One of this many moves goes through the checkpoint directory. */
     private static final int MOVES_PER_HIBERNATION = 3;
 
@@ -28,6 +24,7 @@ final class JobChaos {
     private final ChaosOptions options;
     private final Random random;
     private final Tally tally = new Tally();
+    private final Rounds rounds;
     private final List<ChaosJob> jobs = new ArrayList<>();
 
     /** The kinds that start next. The kind of an ended job goes to the end. */
@@ -37,6 +34,7 @@ final class JobChaos {
         this.lab = lab;
         this.options = options;
         random = new Random(options.seed());
+        rounds = new Rounds(options, random, tally);
     }
 
     Tally runAll() {
@@ -56,17 +54,6 @@ final class JobChaos {
         return tally;
     }
 
-    private String otherThan(String... nodes) {
-        List<String> others = Chaos.NODES.stream()
-                .filter(node -> !List.of(nodes).contains(node))
-                .toList();
-        return others.get(random.nextInt(others.size()));
-    }
-
-    private static <T> CompletableFuture<T> start(Supplier<T> work) {
-        return CompletableFuture.supplyAsync(work, Thread::startVirtualThread);
-    }
-
     /** Replaces the jobs that have ended. The tasks of the array share their first home, and so its /tmp. */
     private void startJobs() throws IOException {
         while (jobs.size() < options.programs()) {
@@ -74,40 +61,35 @@ final class JobChaos {
                 nextKinds.addAll(JobKind.mix());
             }
             JobKind kind = nextKinds.remove();
-            jobs.add(new ChaosJob(lab, kind, kind == JobKind.ARRAY ? Chaos.NODES.getFirst() : otherThan()));
+            jobs.add(new ChaosJob(lab, kind, kind == JobKind.ARRAY ? Chaos.NODES.getFirst() : rounds.nodeOtherThan()));
         }
     }
 
     /** Moves all jobs at the same time, again and again. Some jobs end between these rounds. */
     private void moveUntil(int moves) throws IOException {
-        int roundsWithoutMove = 0;
+
         while (tally.moves() < moves) {
             startJobs();
-            int before = tally.moves();
+
             jobs.stream()
                     .map(job -> {
-                        String target = otherThan(job.home());
+                        String target = rounds.nodeOtherThan(job.home());
                         boolean hibernates = random.nextInt(MOVES_PER_HIBERNATION) == 0;
-                        return start(() -> move(job, target, hibernates));
+                        return Rounds.start(() -> move(job, target, hibernates));
                     })
                     .toList()
                     .forEach(CompletableFuture::join);
             for (ChaosJob job : List.copyOf(jobs)) {
-                if (random.nextInt(MEAN_ROUNDS) == 0 || job.wrongOutput().isPresent()) {
+                if (rounds.mustEnd(job)) {
                     finish(job);
                 }
             }
-            System.err.println("chaos: " + tally.progress(options.moves()));
-            roundsWithoutMove = tally.moves() > before ? 0 : roundsWithoutMove + 1;
-            if (roundsWithoutMove == MAX_ROUNDS_WITHOUT_MOVE) {
-                throw new IOException("all moves have failed in " + roundsWithoutMove + " rounds");
-            }
+            rounds.endRound();
         }
     }
 
     private void finish(ChaosJob job) {
-        String name = job.kind().label();
-        job.finish().ifPresentOrElse(wrong -> tally.addDivergence(name, wrong), () -> tally.countCorrectRun(name));
+        job.finish(tally);
         jobs.remove(job);
         nextKinds.add(job.kind());
     }
@@ -139,8 +121,8 @@ final class JobChaos {
         startJobs();
         ChaosJob job = jobs.remove(random.nextInt(jobs.size()));
         String from = job.home();
-        String to = otherThan(from);
-        String third = otherThan(from, to);
+        String to = rounds.nodeOtherThan(from);
+        String third = rounds.nodeOtherThan(from, to);
         String victim = cut.hitsNewHome() ? to : from;
         String waiting = cut.isAtNewHome() ? to : from;
         System.err.println("chaos: " + victim + " loses its power at " + cut.point() + " of a " + cut.way() + " from "
@@ -154,7 +136,7 @@ final class JobChaos {
         }
         NodeRuntime runtime = new NodeRuntime(lab, waiting, ChaosLab.NODE_TIMEOUT);
         runtime.setFaultPoint(cut.point().name(), "hold");
-        CompletableFuture<Optional<String>> order = start(() -> switch (cut.way()) {
+        CompletableFuture<Optional<String>> order = Rounds.start(() -> switch (cut.way()) {
             case MOVE -> job.move(to);
             case HIBERNATION -> job.hibernate();
             case RESUME -> job.resume(to);

@@ -17,7 +17,9 @@ enum JobKind {
     ARRAY("array.sh"),
     DAEMON("daemon.sh"),
     MAKE("make.sh"),
-    DIRECT_READER("direct-reader.py");
+    DIRECT_READER("direct-reader.py"),
+    /** A job with one part per node. */
+    RING("ring.py");
 
     private final String script;
 
@@ -25,7 +27,7 @@ enum JobKind {
         this.script = script;
     }
 
-    /** Returns the kinds of the jobs that run side by side by default. */
+    /** Returns the kinds of the jobs without parts that run side by side by default. */
     static List<JobKind> mix() {
         return List.of(ARRAY, ARRAY, ARRAY, POOL, DAEMON, MAKE, DIRECT_READER, COUNTER);
     }

@@ -19,7 +19,8 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 
 /** A machine that loses its power at a point of a job's move. */
 record PowerCut(Way way, JobFaultPoint point, boolean hitsNewHome) {
-    private static final Set<JobFaultPoint> AT_NEW_HOME =
+    /** The points that the new home reaches. The old home reaches the others. */
+    static final Set<JobFaultPoint> AT_NEW_HOME =
             Set.of(JOB_TAKEN, JOB_FILES_CREATED, JOB_PREPARED, JOB_RESUMED, JOB_RUNNING);
 
     /** The kinds of moves. */

@@ -136,13 +136,17 @@ public final class NodeRuntime {
      */
     public void setFaultPoint(String point, String action) {
         find();
-        Path faults = faultDirectory();
         try {
-            Files.createDirectories(faults);
-            Files.writeString(faults.resolve(point), action);
+            Files.createDirectories(faultDirectory());
+            Files.writeString(faultFile(point), action);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the file of a fault point. The runtime deletes the file when a move reaches that point. */
+    public Path faultFile(String point) {
+        return faultDirectory().resolve(point);
     }
 
     /** Returns the file that exists while the runtime waits at a fault point. Deleting the file ends the wait. */

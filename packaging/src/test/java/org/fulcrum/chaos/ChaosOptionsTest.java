@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,9 @@ class ChaosOptionsTest {
     void allOptionsAreParsed() {
         ChaosOptions options =
                 ChaosOptions.parse("--moves", "3000", "--seed", "7", "--programs", "5", "--faults", "--json");
-        assertEquals(new ChaosOptions(3000, 7, 5, true, false, false, false, List.of(), true, false), options);
+        assertEquals(
+                new ChaosOptions(3000, 7, 5, true, false, false, ChaosOptions.Subject.PROGRAMS, List.of(), true, false),
+                options);
         assertTrue(ChaosOptions.parse("--vm").vm());
     }
 
@@ -39,8 +42,8 @@ class ChaosOptionsTest {
     }
 
     @Test
-    void allKindsOfJobsRunSideBySideByDefault() {
-        assertEquals(Set.of(JobKind.values()), Set.copyOf(JobKind.mix()));
+    void allKindsOfJobsWithoutPartsRunSideBySideByDefault() {
+        assertEquals(EnumSet.complementOf(EnumSet.of(JobKind.RING)), Set.copyOf(JobKind.mix()));
         assertEquals(JobKind.mix().size(), ChaosOptions.parse("--jobs").programs());
         assertEquals(2, ChaosOptions.parse("--programs", "2", "--jobs").programs());
     }
@@ -57,7 +60,9 @@ class ChaosOptionsTest {
                 "--config",
                 "--config wait-killable",
                 "300",
-                "--vm --faults"
+                "--vm --faults",
+                "--parts --jobs",
+                "--parts --sites"
             })
     void errorNamesTheInvalidArgument(String line) {
         String invalidArgument = line.split(" ", -1)[0];

@@ -44,7 +44,16 @@ class ChaosTest {
     private void moveProgramsAndCheckResults(int moves, boolean faults) throws InterruptedException {
         ChaosOptions defaults = ChaosOptions.parse("--moves", String.valueOf(moves));
         ChaosOptions options = new ChaosOptions(
-                moves, TestRun.seed(), defaults.programs(), faults, false, false, false, List.of(), false, false);
+                moves,
+                TestRun.seed(),
+                defaults.programs(),
+                faults,
+                false,
+                false,
+                defaults.subject(),
+                List.of(),
+                false,
+                false);
         Tally tally = new ChaosRun(lab, options).runAll();
         String table = tally.table(options);
         System.out.println(table);
@@ -108,8 +117,19 @@ class ChaosTest {
         Tally tally = new JobChaos(lab.lab(), options).runAll();
         String table = tally.table(options);
         assertTrue(tally.isSuccess(false), table);
-        for (JobKind kind : JobKind.values()) {
+        for (JobKind kind : JobKind.mix()) {
             assertTrue(table.contains("| " + kind.label() + " |"), table);
         }
+    }
+
+    @Test
+    @Tag("runtime.job")
+    @Tag("native-btl.part")
+    void partsHaveCorrectMessagesAfterFaultsAtTheStepsOfTheirMoves() throws InterruptedException {
+        ChaosOptions options =
+                ChaosOptions.parse("--parts", "--faults", "--programs", "1", "--moves", String.valueOf(MOVES));
+        Tally tally = new PartChaos(lab.lab(), options).runAll();
+        String table = tally.table(options);
+        assertTrue(tally.isSuccess(true) && table.contains("Faults: "), table);
     }
 }

@@ -1,22 +1,18 @@
 package org.fulcrum.lab.mpi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -38,9 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 3600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PartFaultsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
-
-    /** The property {@code fulcrum.part.moves} makes the run longer. */
-    private static final int RANDOM_MOVES = Integer.getInteger("fulcrum.part.moves", 30);
 
     private final Lab lab = Lab.up("t-part-faults", NODES.size());
 
@@ -97,47 +90,6 @@ class PartFaultsTest {
             job.order("migrate", "--job", job.id() + "p1", "n3").requireSuccess();
             restart(runtime, "n1");
             job.assertStreamIsWhole();
-        }
-    }
-
-    @Test
-    void streamSurvivesRandomMovesOfBothPartsAtOnceWithErrors() throws IOException {
-        Random random = new Random(TestRun.seed());
-        List<JobFaultPoint> points = List.of(
-                JobFaultPoint.JOB_FROZEN,
-                JobFaultPoint.JOB_SENT,
-                JobFaultPoint.JOB_HANDED_OVER,
-                JobFaultPoint.JOB_LEFT,
-                JobFaultPoint.JOB_FILES_CREATED,
-                JobFaultPoint.JOB_PREPARED,
-                JobFaultPoint.JOB_RUNNING);
-        try (PartsJob job = startStream()) {
-            for (int moves = 0, rounds = 0; moves < RANDOM_MOVES; rounds++) {
-                assertTrue(rounds < 2 * RANDOM_MOVES, "most moves fail");
-                List<String> before = job.homes();
-                List<String> targets = before.stream()
-                        .map(home -> NODES.get((NODES.indexOf(home) + random.nextInt(1, NODES.size())) % NODES.size()))
-                        .toList();
-                int point = random.nextInt(2 * points.size());
-                if (point < points.size()) {
-                    new NodeRuntime(lab, (point < 4 ? before : targets).get(random.nextInt(2)))
-                            .setFaultPoint(points.get(point).name(), "error");
-                }
-                List.of(job.startMove("n1", targets.get(0)), job.startMove("n2", targets.get(1)))
-                        .forEach(CompletableFuture::join);
-                job.awaitState("running");
-                List<String> after = job.homes();
-                moves += (int) IntStream.range(0, 2)
-                        .filter(i -> !after.get(i).equals(before.get(i)))
-                        .count();
-            }
-            job.assertStreamIsWhole();
-        } finally {
-            for (String node : NODES) {
-                for (JobFaultPoint point : points) {
-                    Files.deleteIfExists(new NodeRuntime(lab, node).heldFile().resolveSibling(point.name()));
-                }
-            }
         }
     }
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.api.job.PartOrders;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
@@ -13,7 +12,7 @@ import org.fulcrum.runtime.api.job.SwitchOffState;
  * Queries and orders for whole jobs of the local site. Implementations are thread-safe. No method blocks, and each
  * future may fail with {@link OperatorException}.
  */
-public interface Jobs extends PartOrders {
+public interface Jobs {
     /** Code of the warning that a job would still need its old home for a terminal or a pipe. */
     String STREAM_CODE = "job-stream";
 
@@ -22,6 +21,9 @@ public interface Jobs extends PartOrders {
 
     /** Fulcrum never deletes a stored job. After this time, it reports the job. */
     Duration OVERDUE_AGE = Duration.ofDays(30);
+
+    /** The code of a finding that passes: the job is moving, or is in a short-lived state. */
+    String BUSY_CODE = "job-busy";
 
     /**
      * Returns whether a finding warns of a difference that may change the result of a job. A stream is relayed, or
@@ -37,22 +39,26 @@ public interface Jobs extends PartOrders {
     /** Returns the jobs of one node that the user may see. */
     CompletableFuture<HomeJobs> ofNode(String node);
 
-    @Override
-    default CompletableFuture<Boolean> hasEnded(JobKey job) {
-        return ofNode(job.home())
-                .thenApply(report -> report.jobs().stream()
-                        .anyMatch(now ->
-                                now.key().id().equals(job.id()) && now.end().isPresent()));
-    }
+    /** Checks whether a job can get a new home. The node {@link MoveCost#STORAGE} stands for a hibernation. */
+    CompletableFuture<Verdict> explain(JobKey job, Destination to);
 
     /** Gives a job a new home. */
     CompletableFuture<MoveResult> move(JobKey job, Destination to);
+
+    /** Stores a job in the checkpoint directory. With {@code nohup}, the job loses the streams of its caller. */
+    CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup);
+
+    /** Lets a stored job continue on a node. A job of Slurm takes only {@link Destination.Best}. */
+    CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles);
 
     /** Cancels the move or the handover of a job that has processes, and returns its target. */
     CompletableFuture<String> cancel(JobKey job);
 
     /** Cancels the resume of a job on a node, and returns the name of that node. */
     CompletableFuture<String> cancelResume(String node, String id);
+
+    /** Sends a signal to the processes of a job, and returns their number. */
+    CompletableFuture<Integer> signal(JobKey job, int signal);
 
     /** Returns the preview of {@link #drain}. Requires the role operator. */
     CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates);
