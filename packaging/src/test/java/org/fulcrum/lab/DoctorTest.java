@@ -77,6 +77,7 @@ class DoctorTest {
                 "ok ports: this machine reaches n1",
                 "ok release: all known nodes run release",
                 "ok clock",
+                "ok job-network",
                 "ok users",
                 "ok key: n1",
                 "ok memory: each guest",
@@ -156,5 +157,26 @@ class DoctorTest {
     @Test
     void wrongConfigurationDoesNotStopOtherChecks() throws IOException {
         assertReports(doctor("", "metrics.port=many"), "error config: .*metrics.port", "ok permissions");
+    }
+
+    @SecondTier
+    @Test
+    void missingPrerequisitesOfJobNetworksAreFound() throws IOException {
+        String hidePasta = "[ ! -e /usr/bin/pasta ] || mount --bind /etc/passwd /usr/bin/pasta;";
+        assertReports(
+                doctor(hidePasta, "bind.address=127.0.0.1"),
+                "note job-network: without pasta",
+                "note job-network: .*set bind.address");
+        assertReports(doctor(hidePasta, "slurm.movable=batch"), "warning job-network: without pasta");
+        assertReports(
+                doctor("setpriv --bounding-set -net_admin", "run.directory=/tmp/no-node"),
+                "note job-network: .*lacks CAP_NET_ADMIN");
+        String setFirstUserPort = "echo %d >/proc/sys/net/ipv4/ip_unprivileged_port_start";
+        shell("n2", setFirstUserPort.formatted(80));
+        try {
+            assertReports(doctor(""), "note job-network: .*ip_unprivileged_port_start");
+        } finally {
+            shell("n2", setFirstUserPort.formatted(1_024));
+        }
     }
 }

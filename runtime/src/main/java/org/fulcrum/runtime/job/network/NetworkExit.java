@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -41,6 +42,8 @@ public final class NetworkExit {
     private static final String DEVICE = "fulcrum-out";
     private static final String GATEWAY = "169.254.1.1";
     private static final String MAC = "02:00:00:00:00:01";
+    private static final Pattern IPV4_RESOLVER =
+            Pattern.compile("^nameserver[ \\t]+([0-9]+\\.[0-9.]+)", Pattern.MULTILINE);
     private static final int TUN_DEVICE = 10 << 8 | 200;
     private static final int MAX_POLLS = 1_000;
     private static final long POLL_NANOS = 5_000_000;
@@ -52,6 +55,20 @@ public final class NetworkExit {
         return PROGRAMS.stream()
                 .filter(path -> Files.isExecutable(Path.of(path)))
                 .findFirst();
+    }
+
+    /**
+     * Returns the resolv.conf(5) of a part, if that of its node does not fit. A part cannot reach a resolver at the
+     * node's loopback address, such as systemd-resolved. So the part asks its gateway, and pasta forwards the questions
+     * to the node's first resolver of IPv4.
+     */
+    static Optional<String> forwardedResolvers(String ofNode) {
+        return IPV4_RESOLVER
+                .matcher(ofNode)
+                .results()
+                .findFirst()
+                .filter(first -> first.group(1).startsWith("127."))
+                .map(first -> ofNode.substring(0, first.start(1)) + GATEWAY + ofNode.substring(first.end(1)));
     }
 
     /**
@@ -79,6 +96,8 @@ public final class NetworkExit {
                     "-4",
                     "--no-netns-quit",
                     "--no-map-gw",
+                    "--dns-forward",
+                    GATEWAY,
                     "-t",
                     "none",
                     "-u",

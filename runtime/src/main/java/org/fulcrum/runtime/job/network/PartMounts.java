@@ -39,8 +39,7 @@ public record PartMounts(Path directory, Path shell) {
     private static final List<String> HIDDEN =
             List.of("/dev/infiniband", "/sys/class/infiniband", "/sys/class/infiniband_verbs", "/sys/class/cxi");
 
-    /** A part cannot reach the loopback address of systemd-resolved, so it asks the servers behind that service. */
-    private static final String UPSTREAM_RESOLVERS = "/run/systemd/resolve/resolv.conf";
+    private static final String RESOLVERS = "/etc/resolv.conf";
 
     private static final int PART_BYTES = 32 << 10;
 
@@ -85,10 +84,10 @@ public record PartMounts(Path directory, Path shell) {
         write(caretaker, "machinefile", 0644, lines(job, part -> part.hostName() + ":" + part.processors()));
         write(caretaker, "hosts", 0644, names + KernelFiles.read(Path.of("/etc/hosts")));
         bind(caretaker, pathOf("hosts"), "/etc/hosts");
-        if (Files.exists(Path.of(UPSTREAM_RESOLVERS))
-                && KernelFiles.read(Path.of("/etc/resolv.conf")).contains("127.0.0.53")) {
-            bind(caretaker, UPSTREAM_RESOLVERS, "/etc/resolv.conf");
-        }
+        NetworkExit.forwardedResolvers(KernelFiles.read(Path.of(RESOLVERS))).ifPresent(text -> {
+            write(caretaker, "resolv.conf", 0644, text);
+            bind(caretaker, pathOf("resolv.conf"), RESOLVERS);
+        });
         SHELLS.forEach(name -> replaceShell(caretaker, name));
         participant.taskStarter().ifPresent(starter -> replaceStarter(caretaker, starter));
         showOwnDevices(caretaker);

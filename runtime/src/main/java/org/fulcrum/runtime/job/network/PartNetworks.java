@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.Reason;
@@ -55,6 +56,7 @@ public final class PartNetworks {
     private static final int VERSION = 1;
     private static final int VNI_COUNT = 1 << 24;
     private static final int MAX_VNI_TRIES = 8;
+    private static final int TRIAL_MTU = 1_400;
 
     /** A peer may be frozen or stored for hours. Timestamps would jump with the clock of each new home. */
     private static final Map<String, Integer> SETTINGS = Map.of(
@@ -100,6 +102,11 @@ public final class PartNetworks {
 
     /** Describes the part that would start on this node. Throws {@link JobRefused} if this node can have no part. */
     public Part describeNode() throws IOException {
+        return describe(node, address);
+    }
+
+    /** Like {@link #describeNode}, without a running node. */
+    public static Part describe(String node, String address) throws IOException {
         InetAddress host = InetAddress.getByName(address);
         NetworkInterface device = NetworkInterface.getByInetAddress(host);
         if (!(host instanceof Inet4Address) || host.isLoopbackAddress() || device == null) {
@@ -129,6 +136,24 @@ public final class PartNetworks {
                 device.getName().replace(':', '-'),
                 device.getMTU(),
                 Runtime.getRuntime().availableProcessors());
+    }
+
+    /**
+     * Creates the devices and a packet filter of a job network in a new namespace, which ends with this call. Throws
+     * {@link KernelException} if the kernel lacks one of them.
+     */
+    public static void tryKernel(Agent.Programs programs) {
+        try (Agent caretaker = Agent.start(programs)) {
+            caretaker.require("creating a network namespace", Nr.UNSHARE, CLONE_NEWNET);
+            NetworkNamespace namespace = new NetworkNamespace(ProcessId.of(caretaker.localPid()));
+            PacketFilter.setClosed(namespace, true);
+            IntFunction<Devices.Device> device = number -> new Devices.Device(
+                    namespace, "trial" + number, new byte[] {2, 0, 0, 0, 0, (byte) number}, TRIAL_MTU);
+            try (Devices devices = new Devices(namespace)) {
+                devices.createTunnel(device.apply(1), 1, InetAddress.ofLiteral("127.0.0.1"), PORT);
+                devices.createPair(device.apply(2), device.apply(3));
+            }
+        }
     }
 
     /** Returns what a part that comes to this node would miss. */

@@ -31,11 +31,17 @@ record RightsCheck(Path sysctls, Consumer<Diagnosis> results) {
             "CAP_SYS_PTRACE",
             19);
 
+    static final String CAPABILITIES_FIX = "add them to CapabilityBoundingSet= of the service, or to the container";
+
     private static final String YAMA = "kernel.yama.ptrace_scope";
+
+    static boolean isRoot(int pid) {
+        return ProcFs.realId(pid, "Uid").orElse(0) == 0;
+    }
 
     /** Checks a runtime, or a process that has the rights that the runtime would have. */
     void run(int pid) {
-        boolean root = ProcFs.realId(pid, "Uid").orElse(0) == 0;
+        boolean root = isRoot(pid);
         checkSysctls(root);
         if (root) {
             checkCapabilities(ProcFs.statusMask(pid, "CapEff"));
@@ -50,19 +56,22 @@ record RightsCheck(Path sysctls, Consumer<Diagnosis> results) {
         }
     }
 
-    private void checkCapabilities(long mask) {
-        List<String> missing = CAPABILITIES.entrySet().stream()
+    /** Returns the sorted names of the capabilities whose bits are not in a mask. */
+    static List<String> missingCapabilities(Map<String, Integer> needed, long mask) {
+        return needed.entrySet().stream()
                 .filter(entry -> (mask & 1L << entry.getValue()) == 0)
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
+    }
+
+    private void checkCapabilities(long mask) {
+        List<String> missing = missingCapabilities(CAPABILITIES, mask);
         results.accept(
                 missing.isEmpty()
                         ? Diagnosis.ok("permissions", "the runtime has the capabilities for the programs of all users")
                         : Level.ERROR.of(
-                                "permissions",
-                                "the runtime lacks " + String.join(", ", missing),
-                                "add them to CapabilityBoundingSet= of the service, or to the container"));
+                                "permissions", "the runtime lacks " + String.join(", ", missing), CAPABILITIES_FIX));
     }
 
     void checkSysctls(boolean root) {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.fulcrum.runtime.job.network.NetworkExit;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
@@ -130,11 +129,6 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
             problems.add(new SlurmSettings.Problem(
                     "slurm.movable has no effect: " + missing.getMessage(),
                     "follow docs/administrators/job-networks.md"));
-        }
-        if (NetworkExit.program().isEmpty()) {
-            problems.add(new SlurmSettings.Problem(
-                    "jobs with a job network reach no other machine, not even Slurm's controller",
-                    "install the package passt"));
         }
         return problems;
     }
