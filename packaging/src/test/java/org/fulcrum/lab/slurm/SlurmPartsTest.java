@@ -50,6 +50,8 @@ class SlurmPartsTest extends SlurmSite {
     void jobWithTwoNodesReplacesEachAndKeepsItsLimitsAndSignals() throws IOException {
         try (BatchJob job = new BatchJob(lab, TWO_NODES, STEPS)) {
             run("fulcrum migrate --job " + job.name() + "/n2 n3");
+            // The order answers only when the further part has resumed.
+            lab.exec("n3", "pgrep", "-u", "nobody", "-f", "touch ready").requireSuccess();
             job.awaitFields("RUNNING n[1,3]", "State", "NodeList");
             awaitText("/job_" + job.id() + "/", "cat /proc/$(pgrep -u nobody -f 'touch ready')/cgroup");
             run("fulcrum drain n1 --jobs --wait");

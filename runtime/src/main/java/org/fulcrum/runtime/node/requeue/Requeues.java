@@ -13,10 +13,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
@@ -43,6 +45,11 @@ final class Requeues implements JobTransport {
 
     /** A job keeps the room of its placeholder for this time, if it fails for a passing cause. */
     private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Max time for which an order waits for the further parts of a job. A node tries to resume a part equally long. */
+    private static final Duration PARTS_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final long PARTS_POLL_NANOS = 200_000_000;
 
     private final Requeue.Context context;
     private final ClusterFacts cluster;
@@ -218,7 +225,38 @@ final class Requeues implements JobTransport {
             check.warnings().forEach(warnings);
             result.warnings().forEach(warnings);
         }
-        return result;
+        return result instanceof MoveResult.Moved moved
+                        && job.hasPeers()
+                        && !moved.cost().to().equals(Job.STORAGE)
+                ? awaitFurtherParts(job, moved, warnings)
+                : result;
+    }
+
+    /** The handover ends with the first part, but the job pauses until the other parts have resumed too. */
+    private MoveResult awaitFurtherParts(Job job, MoveResult.Moved moved, Consumer<Reason> warnings) {
+        long startNanos = System.nanoTime();
+        try {
+            while (context.jobs().storedJobs().stream()
+                    .anyMatch(part -> part.idOfPart(0).equals(job.idOfPart(0)))) {
+                if (System.nanoTime() - startNanos > PARTS_TIMEOUT.toNanos()) {
+                    warnings.accept(Obstacle.SLURM.warning("a part of the job is still stored after "
+                            + PARTS_TIMEOUT.toSeconds() + " s; see `fulcrum jobs`"));
+                    break;
+                }
+                LockSupport.parkNanos(PARTS_POLL_NANOS);
+            }
+        } catch (OperatorException e) {
+            warnings.accept(Obstacle.SLURM.warning("cannot check that all parts have resumed: " + e.getMessage()));
+        }
+        double millis = (System.nanoTime() - startNanos) / 1e6;
+        MoveCost cost = moved.cost();
+        return new MoveResult.Moved(new MoveCost(
+                        cost.from(),
+                        cost.to(),
+                        cost.bytes(),
+                        cost.totalMillis() + millis,
+                        cost.frozenMillis() + millis))
+                .withWarnings(moved.warnings());
     }
 
     /** Carries out the handover for the node of a further part, which has checked the target. */
