@@ -17,9 +17,6 @@ import org.fulcrum.lab.Waits;
 
 /** A job on n1 with one process that counts as a rank. That process checks what its deputy holds for it. */
 final class RankJob implements AutoCloseable {
-    private static final String SCRIPT = """
-            { i=0; until [ -e go ]; do i=$((i + 1)); echo $i; sleep 0.02; done; } | PMI_RANK=0 /usr/bin/python3 %s
-            """;
 
     private final Lab lab;
     private final String desk;
@@ -36,7 +33,8 @@ final class RankJob implements AutoCloseable {
         try (InputStream source = Objects.requireNonNull(RankJob.class.getResourceAsStream("rank.py"))) {
             Files.copy(source, program);
         }
-        job = new PartsJob(lab, desk, "--home here", SCRIPT.formatted(program));
+        String numbers = "{ i=0; until [ -e go ]; do i=$((i + 1)); echo $i; sleep 0.02; done; }";
+        job = new PartsJob(lab, desk, "--home here", numbers + " | PMI_RANK=0 /usr/bin/python3 " + program);
         job.awaitFile("ready");
         awaitPlace("n1", "n1");
         moveRank(host);

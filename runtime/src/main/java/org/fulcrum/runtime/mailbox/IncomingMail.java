@@ -31,7 +31,7 @@ final class IncomingMail {
         Hello hello;
         try {
             hello = CarrierFrames.readHello(stream);
-        } catch (EOFException unused) {
+        } catch (EOFException closed) {
             LOG.debug("a sender has not taken its connection to {}", receiver); // it has moved or ended meanwhile
             return;
         }

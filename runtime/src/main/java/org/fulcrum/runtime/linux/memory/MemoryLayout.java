@@ -85,7 +85,7 @@ public final class MemoryLayout {
         // The mappings of a new process had to be removed first, because mremap silently overwrites mappings at its
         // target address.
         vdso.install(current.stream().filter(Vma::kernelOwned).toList());
-        existing = existing.stream().filter(v -> !vdso.contains(v.start())).toList(); // a deputy may have a copy there
+        existing = existing.stream().filter(v -> !vdso.replaces(v)).toList(); // a deputy may have a copy there
         if (!new ProtectionKeys(process).allocate(image) && isNewVessel) { // a program must always be able to come home
             throw new IllegalStateException("the program uses protection keys, and this node has none");
         }

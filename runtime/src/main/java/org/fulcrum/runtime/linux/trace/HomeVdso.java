@@ -152,8 +152,13 @@ public final class HomeVdso {
         return atHome;
     }
 
+    /** Returns whether {@link #install} replaces a mapping, because the program expects the vdso at its address. */
+    public boolean replaces(Vma mapping) {
+        return homePlaces.stream().anyMatch(place -> place.overlaps(mapping.start(), mapping.end()));
+    }
+
     /** Returns whether an address is in the copy of the home node's vdso. */
-    public boolean contains(long address) {
+    boolean contains(long address) {
         return !isNative() && homePlaces.stream().anyMatch(p -> p.overlaps(address, address + 1));
     }
 }

@@ -393,7 +393,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     @Override
     public boolean isRank(int pid) {
-        return overview.ranks().of(pid) >= 0;
+        return overview.ranks().isRank(pid);
     }
 
     @Override

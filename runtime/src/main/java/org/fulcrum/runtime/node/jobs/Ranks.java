@@ -29,6 +29,14 @@ final class Ranks {
         return known.rank;
     }
 
+    /**
+     * Checks a process without a rank again, because it may have been seen before its execve(2) or while it was built.
+     */
+    boolean isRank(int pid) {
+        byPid.computeIfPresent(pid, (_, known) -> known.rank < 0 ? null : known);
+        return of(pid) >= 0;
+    }
+
     private static int inEnvironment(Map<String, String> environment) {
         return VARIABLES.stream()
                 .map(name -> environment.getOrDefault(name, ""))
