@@ -142,6 +142,42 @@ class JobsAtDeskTest {
         }
     }
 
+    @Test
+    void jobWithTwoPartsIsOneJobAndOnePartIsDragged() {
+        try (Lab lab = Lab.up("t-parts-desk", 3);
+                ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
+            lab.exec(
+                            "n1",
+                            "sh",
+                            "-c",
+                            "cd /; setsid -f runuser -u nobody -- fulcrum run --nodes n1,n2 --name pair -- ssh n2 sleep 1000 </dev/null >/dev/null 2>&1")
+                    .requireSuccess();
+            String first = "#job-" + awaitJob(lab, "pair");
+            String second = first + "p1";
+            console.read("#card-n1 " + first, "pair/n1");
+            console.read("#card-n2 " + second, "pair/n2");
+            console.drag(second, "#card-n3");
+            console.read(".verdict-effect", "n3");
+            console.pictures("part-drag");
+            console.drop();
+            console.see("#card-n3 " + second);
+            console.awaitGone("#card-n2 " + second);
+            assertEquals(
+                    List.of("n1", "n3"),
+                    job(lab, "pair").orElseThrow().getAsJsonArray("parts").asList().stream()
+                            .map(part -> part.getAsJsonObject().get("home").getAsString())
+                            .toList());
+            console.type(second, "I");
+            console.read("#job-facts", "part n2, home n3");
+            console.see("#job-parts");
+            console.pictures("part-page");
+            console.press("#job-close");
+            console.press("#screen-programs");
+            console.read("#process-count", "1 job");
+            console.pictures("part-rows");
+        }
+    }
+
     /** Records the animation of the README. */
     @Test
     void busyNodesAreRebootedForTheAnimation() throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Mpi;
@@ -115,5 +116,27 @@ class PartProgramsTest {
                 .requireSuccess()
                 .lines()
                 .toList();
+    }
+
+    /**
+     * Each line names another remote shell in another way. The lab's own shell would start the ranks outside the job.
+     */
+    @Test
+    void plainMpirunStaysInTheJobWhenItsRemoteShellIsSet() throws IOException {
+        String script = """
+        set -e
+        ranks() { mpirun "$@" --map-by node -n 2 printenv FULCRUM_JOB | sort | xargs; }
+        OMPI_MCA_plm_rsh_agent=ssh ranks
+        ranks --mca plm_rsh_agent 'ssh -x -o BatchMode=yes'
+        ranks --mca plm_rsh_agent /usr/bin/ssh
+        ranks --mca plm_rsh_agent rsh
+        mkdir .openmpi; echo 'plm_rsh_agent = /bin/false' >.openmpi/mca-params.conf
+        ranks
+        """;
+        try (PartsJob job = new PartsJob(lab, "n4", "--nodes n1,n2", script)) {
+            assertEquals(
+                    Collections.nCopies(5, job.id() + " " + job.id() + "p1"),
+                    job.finish().lines().toList());
+        }
     }
 }
