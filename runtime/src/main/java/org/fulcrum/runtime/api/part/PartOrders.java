@@ -1,18 +1,17 @@
-package org.fulcrum.runtime.api.job;
+package org.fulcrum.runtime.api.part;
 
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobKey;
 
 /**
  * The orders that {@link WholeJob} sends to single parts. A job without parts is its only part. Implementations are
  * thread-safe. No method blocks, and each future may fail with an {@code OperatorException}.
  */
 public interface PartOrders {
-    /** The code of a finding that passes: the job is moving, or is in a short-lived state. */
-    String BUSY_CODE = "job-busy";
 
     /** Checks whether a job can get a new home. The node {@link MoveCost#STORAGE} stands for a hibernation. */
     CompletableFuture<Verdict> explain(JobKey job, Destination to);

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.api.job;
+package org.fulcrum.runtime.api.part;
 
 import java.util.List;
 import java.util.Optional;
@@ -8,10 +8,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobKey;
 
 /**
  * All parts of a job. Turns one order of the command or the console into the orders for the parts. A job without parts
@@ -123,8 +125,7 @@ public record WholeJob(boolean isOfSlurm, List<PartState> reported, List<String>
         if (parts.isEmpty() || !unreported.isEmpty()) {
             return CompletableFuture.failedFuture(missingPart()
                     .orElseGet(() -> new OperatorException(
-                            PartOrders.BUSY_CODE,
-                            "only some of the job's parts are stored; try again in a few seconds")));
+                            Jobs.BUSY_CODE, "only some of the job's parts are stored; try again in a few seconds")));
         }
         return send.apply(parts);
     }

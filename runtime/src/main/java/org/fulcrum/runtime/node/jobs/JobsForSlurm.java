@@ -15,7 +15,7 @@ import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.job.WholeJob;
+import org.fulcrum.runtime.api.part.WholeJob;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.job.Job;

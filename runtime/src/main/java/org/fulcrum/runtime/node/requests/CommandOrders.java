@@ -5,11 +5,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.api.job.PartOrders;
+import org.fulcrum.runtime.api.part.PartOrders;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.node.jobs.JobJson;
@@ -72,7 +73,7 @@ record CommandOrders(JobAccess site, FoundJob found, RequestFields fields) imple
             try {
                 return signalOnce(job, signal);
             } catch (OperatorException refused) {
-                if (isLastTry || !Set.of(BUSY_CODE, "not-stored").contains(refused.code())) {
+                if (isLastTry || !Set.of(Jobs.BUSY_CODE, "not-stored").contains(refused.code())) {
                     throw refused;
                 }
             }

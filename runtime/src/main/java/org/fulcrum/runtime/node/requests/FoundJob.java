@@ -11,8 +11,8 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.api.job.PartOrders;
-import org.fulcrum.runtime.api.job.WholeJob;
+import org.fulcrum.runtime.api.part.PartOrders;
+import org.fulcrum.runtime.api.part.WholeJob;
 import org.fulcrum.runtime.node.jobs.JobRow;
 
 /**

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.job.PartOrders;
+import org.fulcrum.runtime.api.part.PartOrders;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.jobs.JobRow;

@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.api.job.PartOrders;
+import org.fulcrum.runtime.api.part.PartOrders;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.jobs.JobJson;
@@ -58,7 +59,7 @@ class FoundJobTest {
         public JsonElement ask(String node, JobRequest request) throws OperatorException {
             requests.add(request.getClass().getSimpleName() + " " + node);
             if (node.equals("n9")) {
-                throw new OperatorException(PartOrders.BUSY_CODE, "has just moved or ended");
+                throw new OperatorException(Jobs.BUSY_CODE, "has just moved or ended");
             }
             int size = node.equals("n2") ? 2 : 1;
             return request instanceof JobRequest.Explain

@@ -14,7 +14,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.job.JobSnapshot;
-import org.fulcrum.runtime.api.job.WholeJob;
+import org.fulcrum.runtime.api.part.WholeJob;
 
 /**
  * A job, or one part of a job, with the figures of its processes. Immutable.

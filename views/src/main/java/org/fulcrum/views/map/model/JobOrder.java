@@ -8,7 +8,8 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.job.WholeJob;
+import org.fulcrum.runtime.api.part.ConsoleOrders;
+import org.fulcrum.runtime.api.part.WholeJob;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
@@ -27,10 +28,10 @@ record JobOrder(JobEntry job, Destination to, boolean isForced) {
     CompletableFuture<MoveResult> send(Jobs jobs) {
         WholeJob whole = job.wholeJob();
         if (job.isStored()) { // Slurm chooses the nodes of its jobs
-            return whole.resume(jobs, whole.isOfSlurm() ? new Destination.Best() : to, isForced);
+            return whole.resume(new ConsoleOrders(jobs), whole.isOfSlurm() ? new Destination.Best() : to, isForced);
         }
         return usesStorage()
-                ? whole.hibernate(jobs, isForced)
+                ? whole.hibernate(new ConsoleOrders(jobs), isForced)
                 : jobs.move(job.job().key(), to);
     }
 

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.part.ConsoleOrders;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
@@ -79,7 +80,7 @@ final class PreflightCache {
         request(
                 new Question(key, 0, node),
                 () -> to.equals(JobCommands.STORAGE)
-                        ? job.wholeJob().explain(operator.jobs(), to)
+                        ? job.wholeJob().explain(new ConsoleOrders(operator.jobs()), to)
                         : operator.jobs().explain(key, to),
                 listener);
     }

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.part.ConsoleOrders;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.ScriptedOperator;
@@ -204,7 +205,7 @@ class JobPartsTest {
     @Test
     void signalReachesTheFirstPartFirstAndToleratesTheEndOfOthers() {
         CompletableFuture<Integer> count =
-                showRunning("12").job("j-1p1").orElseThrow().wholeJob().signal(jobs, 9);
+                showRunning("12").job("j-1p1").orElseThrow().wholeJob().signal(new ConsoleOrders(jobs), 9);
         assertEquals(List.of("signal j-1 9"), jobs.requests);
 
         jobs.answer("signal j-1 9", 3);
