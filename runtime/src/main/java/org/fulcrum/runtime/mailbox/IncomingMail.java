@@ -2,6 +2,7 @@ package org.fulcrum.runtime.mailbox;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +52,8 @@ final class IncomingMail {
                     receptions.remove(pair, reception);
                 }
             }
+        } catch (NoSuchFileException moved) {
+            CarrierFrames.refuse(Code.NOT_HERE, stream); // the sender searches again
         } catch (IOException gone) {
             CarrierFrames.refuse(Code.NOT_HERE, stream);
             throw gone;
