@@ -8,9 +8,7 @@ import java.nio.ByteOrder;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.residency.HostedBody;
 import org.fulcrum.runtime.guest.pending.PendingCall;
 import org.fulcrum.runtime.linux.body.Body;
@@ -40,7 +38,7 @@ public final class GuestTimers implements CallHandler {
 
     private final BodyContext context;
     private final Notifications notifications;
-    private final Supplier<ProcessKey> key;
+
     private final Body body;
     private final HostedBody residency;
     private final SignalDelivery signals;
@@ -51,7 +49,7 @@ public final class GuestTimers implements CallHandler {
     GuestTimers(BodyContext context, SignalDelivery signals, ProcessImage image) {
         this.context = context;
         notifications = context.notifications();
-        key = context::key;
+
         body = context.body();
         residency = context.residency();
         this.signals = signals;
@@ -113,7 +111,7 @@ public final class GuestTimers implements CallHandler {
                 LOG.warn(
                         LogEvent.GUEST_DISTURBED,
                         "cannot create a timer for guest {}, its call fails: {}",
-                        key.get(),
+                        context.key(),
                         e.getMessage());
                 notifications.answer(call.notification(), -e.errno());
             }
@@ -131,7 +129,7 @@ public final class GuestTimers implements CallHandler {
     public synchronized void startChecking() {
         if (!checking && !numbers.isEmpty()) {
             checking = true;
-            Thread.ofPlatform().daemon().name("timers " + key.get()).start(this::checkRepeatedly);
+            Thread.ofPlatform().daemon().name("timers " + context.key()).start(this::checkRepeatedly);
         }
     }
 

@@ -7,7 +7,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -123,17 +125,22 @@ public record FrozenCopy(Path directory) {
     /** Resumes all processes, the deputies first. The first ones may already kill later ones. */
     public void resume(Deputies service) throws IOException {
         List<ProcessId> deputies = new ArrayList<>();
+        Map<ProcessId, ProcessImage> others = new LinkedHashMap<>();
         for (ProcessId process : processes()) {
-            if (threadsOf(process).threads().isEmpty()) {
+            ProcessImage threads = threadsOf(process);
+            if (threads.threads().isEmpty()) {
                 deputies.add(process);
+            } else {
+                others.put(process, threads);
             }
         }
         service.resume(deputies);
         deputies.forEach(deputy -> recordOf(deputy).clearUndo());
-        for (ProcessId process : processes()) {
+        for (Map.Entry<ProcessId, ProcessImage> other : others.entrySet()) {
+            ProcessId process = other.getKey();
             try {
                 if (process.isAlive()) {
-                    HomeProcess.restore(process.pid(), threadsOf(process), recordOf(process));
+                    HomeProcess.restore(process.pid(), other.getValue(), recordOf(process));
                 }
             } catch (RuntimeException e) {
                 if (!process.awaitEnd(1_000)) {

@@ -82,7 +82,7 @@ public final class JobExaminer implements AutoCloseable {
             agent = new UserAgent(
                     root.fork(0, 0, SIGCHLD),
                     user,
-                    ownMountsPid != 0 ? ownMountsPid : holderPid().orElse(0));
+                    ownMountsPid != 0 ? ownMountsPid : caretakerPid().orElse(0));
         } catch (RuntimeException e) {
             root.close();
             throw e;
@@ -92,7 +92,7 @@ public final class JobExaminer implements AutoCloseable {
                 new JobScratch(job, ownMountsPid != 0, agent, node.neighbours(), participant.directoriesOfOtherJobs());
     }
 
-    private Optional<Integer> holderPid() {
+    private Optional<Integer> caretakerPid() {
         return node.link().map(link -> link.namespace().caretaker().pid());
     }
 
@@ -113,7 +113,7 @@ public final class JobExaminer implements AutoCloseable {
      */
     public Examination examine(Set<Integer> members, boolean waitsForHashes, boolean isFrozen) throws IOException {
         JobRelays relays = node.relays().get();
-        int model = job.keeperPid() == 0 ? holderPid().orElseGet(JobUnits::parent) : job.keeperPid();
+        int model = job.keeperPid() == 0 ? caretakerPid().orElseGet(JobUnits::parent) : job.keeperPid();
         JobScope scope = new JobScope(
                 job.firstPid(),
                 agent.user(),

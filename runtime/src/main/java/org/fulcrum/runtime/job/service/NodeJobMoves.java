@@ -103,8 +103,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
             IntFunction<CompletableFuture<MoveResult>> bringHome)
             throws IOException {
         Path directory = settings.programDirectory();
-        Agent.Programs programs = new Agent.Programs(
-                NativePrograms.unpack("fulcrum-job", directory), NativePrograms.unpack("fulcrum-keeper", directory));
+        Agent.Programs programs = Agent.Programs.unpack(directory);
         pumps = new Pumps(settings.runDirectory());
         networks = new PartNetworks(
                 settings.nodeName(),

@@ -29,6 +29,7 @@ import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.platform.JobUser;
 
 /** A process that executes system calls for the runtime (native-btl/keeper). It ends when this object is closed. */
@@ -53,7 +54,14 @@ public final class Agent implements SystemCalls, AutoCloseable {
     private boolean closed;
 
     /** The unpacked programs {@code fulcrum-job} and {@code fulcrum-keeper}. */
-    public record Programs(Path job, Path keeper) {}
+    public record Programs(Path job, Path keeper) {
+        /** Unpacks both programs into a directory. */
+        public static Programs unpack(Path directory) throws IOException {
+            return new Programs(
+                    NativePrograms.unpack("fulcrum-job", directory),
+                    NativePrograms.unpack("fulcrum-keeper", directory));
+        }
+    }
 
     private interface Start {
         /** Starts an agent that gets a copy of a socket. Returns its pidfd. */

@@ -474,11 +474,11 @@ public final class HomeProcess implements AutoCloseable {
     /**
      * Creates the memory mappings of the body in the returning process. {@code vdso} is the one that the body expects.
      */
-    public void layOut(ProcessImage image, PageRuns runs, Adoption adoption, byte[] vdso) {
+    public void layOut(ProcessImage image, PageRuns runs, Adoption adoption, VdsoImage vdso) {
         tracer.run(() -> {
             process.call(process.leader(), Nr.MUNLOCKALL); // the program may have unlocked memory while it was away
             room.make(image);
-            rebuild = new HomeRebuild(process, image, runs, adoption, new VdsoImage(vdso));
+            rebuild = new HomeRebuild(process, image, runs, adoption, vdso);
         });
     }
 

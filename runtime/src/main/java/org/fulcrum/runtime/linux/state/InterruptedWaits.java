@@ -116,16 +116,20 @@ public final class InterruptedWaits {
      * of the copy, and the clocks of two machines run at slightly different speeds.
      */
     public void awaitTimeOfCapture(ProcessImage image) {
-        if (image.clockNanos() - clockNanos(process) > MAX_LAG_SECONDS * NANOS_PER_SECOND) {
+        long lagNanos = image.clockNanos() - clockNanos(process);
+        if (lagNanos > MAX_LAG_SECONDS * NANOS_PER_SECOND) {
             throw new IllegalStateException("the program's clock would go back by more than " + MAX_LAG_SECONDS + " s");
         }
-        approachTimeOfCapture(image);
+        sleep(lagNanos);
     }
 
     /** Like {@link #awaitTimeOfCapture}, but returns after 5 s, because a program must always be able to come home. */
     void approachTimeOfCapture(ProcessImage image) {
-        long lagNanos = Math.min(image.clockNanos() - clockNanos(process), MAX_LAG_SECONDS * NANOS_PER_SECOND);
-        for (long end = System.nanoTime() + lagNanos; end - System.nanoTime() > 0; ) {
+        sleep(Math.min(image.clockNanos() - clockNanos(process), MAX_LAG_SECONDS * NANOS_PER_SECOND));
+    }
+
+    private static void sleep(long nanos) {
+        for (long end = System.nanoTime() + nanos; end - System.nanoTime() > 0; ) {
             LockSupport.parkNanos(end - System.nanoTime());
         }
     }

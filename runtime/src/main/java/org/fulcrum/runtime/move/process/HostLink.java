@@ -8,13 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.HostMessage;
 import org.fulcrum.runtime.home.DeputyLoop;
-import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.net.FrameStream;
+import org.fulcrum.runtime.linux.trace.HomeVdso;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -53,7 +54,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     private volatile int endStatus;
     private volatile int protocol = NodeRelease.CURRENT.maxProtocol();
     private volatile CompletableFuture<byte[]> measurement = CompletableFuture.completedFuture(new byte[0]);
-    private volatile byte[] vdso = HomeProcess.vdso();
+    private volatile VdsoImage vdso = HomeVdso.localImage();
     private long lastOrder;
 
     /** Receives the events that a host reports without a request. */
@@ -127,11 +128,11 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * Returns the vdso that the body expects. That is the vdso of this node, unless the body was away while its job
      * moved.
      */
-    public byte[] vdso() {
+    public VdsoImage vdso() {
         return vdso;
     }
 
-    public void setVdso(byte[] ofBody) {
+    public void setVdso(VdsoImage ofBody) {
         vdso = ofBody;
     }
 

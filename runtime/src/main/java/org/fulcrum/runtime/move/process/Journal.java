@@ -82,20 +82,6 @@ public final class Journal {
             CpuFeatures withheld,
             ProcessImage image,
             @Nullable AwayLocation away) {
-        /** Returns the entry of a process whose body has its present epoch. */
-        public static Entry away(ManagedProcess p, ProcessImage image, AwayLocation location) {
-            return new Entry(
-                    Takeover.Entry.AWAY,
-                    p.pid(),
-                    p.startTicks(),
-                    p.uid(),
-                    p.gid(),
-                    p.epoch(),
-                    p.withheld(),
-                    image,
-                    location);
-        }
-
         /** Returns the name of the node with the live copy. */
         public String node(String home) {
             return away == null ? home : away.node();
@@ -144,8 +130,8 @@ public final class Journal {
     }
 
     /** Records that the process is away. In a move to another node, this call is the commit. */
-    public void recordAway(ManagedProcess process, long epoch, ProcessImage image, AwayLocation location) {
-        write(process, Takeover.Entry.AWAY, epoch, image, location);
+    public Entry recordAway(ManagedProcess process, long epoch, ProcessImage image, AwayLocation location) {
+        return write(process, Takeover.Entry.AWAY, epoch, image, location);
     }
 
     /** Returns the file with the latest call results of a process that is away. */
@@ -173,9 +159,11 @@ public final class Journal {
         };
     }
 
-    private void write(
+    private Entry write(
             ManagedProcess p, Takeover.Entry kind, long epoch, ProcessImage image, @Nullable AwayLocation away) {
-        record(new Entry(kind, p.pid(), p.startTicks(), p.uid(), p.gid(), epoch, p.withheld(), image, away));
+        Entry entry = new Entry(kind, p.pid(), p.startTicks(), p.uid(), p.gid(), epoch, p.withheld(), image, away);
+        record(entry);
+        return entry;
     }
 
     /** Replaces the entry of a process. */

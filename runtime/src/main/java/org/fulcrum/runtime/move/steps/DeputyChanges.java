@@ -59,8 +59,7 @@ public record DeputyChanges(MoveContext context, ManagedProcesses processes, Rec
                     .image();
             token = away.link().offerBody(nextHome);
             record.saveUndo(image.scratchOnly());
-            held = Journal.Entry.away(process, image, location);
-            context.journal().record(held);
+            held = context.journal().recordAway(process, process.epoch(), image, location);
         } catch (MoveFailed | RuntimeException | Error e) {
             away.thaw();
             process.endMove();

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.linux.deputy.DeputyRecovery.Stage;
-import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.deputy.Outlines;
 import org.fulcrum.runtime.linux.files.FileWatches;
 import org.fulcrum.runtime.linux.net.FrameStream;
@@ -100,8 +99,10 @@ final class NewBody implements MoveTarget {
         List<FileIdentity> files = fileIdentities();
         progress.phase(MovePhase.BUILD);
         long rawLeadNanos = Clocks.rawLeadNanos();
-        byte[] vdso = away == null ? HomeProcess.vdso() : away.link().vdso();
-        link().setVdso(vdso);
+        if (away != null) {
+            link().setVdso(away.link().vdso());
+        }
+        byte[] vdso = link().vdso().bytes();
         int innerPid = PidNamespace.innerId(process.pid());
         int nice = Niceness.lowestAboveZero(ProcFs.threads(process.pid()));
         byte[] processors =

@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
+import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.core.residency.Takeover;
 import org.fulcrum.runtime.home.DeputyLoop;
@@ -93,24 +94,22 @@ public final class Recovery {
      * Lets deputies serve their bodies, after the move of their job has ended on this node. Skips all other processes.
      */
     void resumeHeld(List<ProcessId> deputies) throws IOException {
-        List<Journal.Entry> released = new ArrayList<>();
-        for (ProcessId deputy : deputies) {
-            Journal.Entry entry = deputy.isAlive() ? journal.find(deputy.pid()).orElse(null) : null;
-            if (entry != null && isHeld(entry) && exists(entry)) {
-                mailboxes.assign(processes.takeOver(entry).key(), entry.uid(), entry.image());
-                released.add(
-                        entry.with(deputy, Objects.requireNonNull(entry.away()).withStage(Stage.RETURNING)));
-            }
-        }
         silentSince.clear();
-        List<Journal.Entry> recorded = new ArrayList<>();
+        List<Journal.Entry> released = new ArrayList<>();
         try {
-            for (Journal.Entry entry : released) {
-                journal.record(entry);
-                recorded.add(entry);
+            for (ProcessId deputy : deputies) {
+                Journal.Entry held =
+                        deputy.isAlive() ? journal.find(deputy.pid()).orElse(null) : null;
+                if (held != null && isHeld(held) && exists(held)) {
+                    mailboxes.assign(processes.takeOver(held).key(), held.uid(), held.image());
+                    Journal.Entry entry = held.with(
+                            deputy, Objects.requireNonNull(held.away()).withStage(Stage.RETURNING));
+                    journal.record(entry);
+                    released.add(entry);
+                }
             }
         } finally {
-            takeOverAll(recorded); // a second attempt would skip these
+            takeOverAll(released); // a second attempt would skip these
         }
     }
 
@@ -266,7 +265,7 @@ public final class Recovery {
         ManagedProcess.Away away = new ManagedProcess.Away(deputy, loop, link, entry.image(), parked);
         link.setProtocol(host.protocol());
         if (host.vdso().length > 0) {
-            link.setVdso(host.vdso());
+            link.setVdso(new VdsoImage(host.vdso()));
         }
         process.setAway(away);
         loop.start();

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.node.doctor;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -11,7 +10,6 @@ import org.fulcrum.runtime.job.network.PartNetworks;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.KernelException;
-import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
@@ -55,10 +53,8 @@ record JobNetworkCheck(NodeConfig config, Consumer<Diagnosis> results) {
 
     private boolean hasKernelFeatures() {
         try {
-            Path directory = ProgramDirectory.of(config);
-            PartNetworks.tryKernel(new Agent.Programs(
-                    NativePrograms.unpack("fulcrum-job", directory),
-                    NativePrograms.unpack("fulcrum-keeper", directory)));
+
+            PartNetworks.tryKernel(Agent.Programs.unpack(ProgramDirectory.of(config)));
             return true;
         } catch (KernelException lacking) {
             reportNoParts(Failures.describe(lacking), "run `modprobe -a vxlan veth nf_tables`");

@@ -36,7 +36,7 @@ final class Arrivals {
     private static final int MAX_IN_FLIGHT = 4;
 
     /** A job that fails to resume keeps its allocation for this time, because the cause may pass. */
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 

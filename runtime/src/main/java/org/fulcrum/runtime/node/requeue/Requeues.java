@@ -47,7 +47,7 @@ final class Requeues implements JobTransport {
     private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(30);
 
     /** Max time for which an order waits for the further parts of a job. A node tries to resume a part equally long. */
-    private static final Duration PARTS_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration PARTS_TIMEOUT = Duration.ofNanos(Arrivals.TIMEOUT_NANOS);
 
     private static final long PARTS_POLL_NANOS = 200_000_000;
 
@@ -237,7 +237,7 @@ final class Requeues implements JobTransport {
         long startNanos = System.nanoTime();
         try {
             while (context.jobs().storedJobs().stream()
-                    .anyMatch(part -> part.idOfPart(0).equals(job.idOfPart(0)))) {
+                    .anyMatch(part -> Job.wholeId(part.id()).equals(Job.wholeId(job.id())))) {
                 if (System.nanoTime() - startNanos > PARTS_TIMEOUT.toNanos()) {
                     warnings.accept(Obstacle.SLURM.warning("a part of the job is still stored after "
                             + PARTS_TIMEOUT.toSeconds() + " s; see `fulcrum jobs`"));

@@ -41,7 +41,6 @@ import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.platform.JobUser;
 import org.fulcrum.runtime.security.ClusterKey;
 
@@ -64,8 +63,7 @@ final class HibernatedProgram implements AutoCloseable {
         this.directory = directory;
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path bin = Path.of("target", "stored-program").toAbsolutePath();
-        programs = new Agent.Programs(
-                NativePrograms.unpack("fulcrum-job", bin), NativePrograms.unpack("fulcrum-keeper", bin));
+        programs = Agent.Programs.unpack(bin);
         hashes = new FileHashes(directory);
         agent = new UserAgent(Agent.start(programs), new JobUser(UID, UID, List.of()), 0);
         stored = new JobStore(directory, () -> ClusterKey.create().sealKeys()).open(agent, NAME);

@@ -12,7 +12,6 @@ import org.fulcrum.runtime.job.image.Entries;
 import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.platform.JobUser;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,7 @@ class SealedReaderTest {
     @Test
     void version1Opens() throws IOException {
         Path bin = Path.of("target", "sealed-reader").toAbsolutePath();
-        Agent.Programs programs = new Agent.Programs(
-                NativePrograms.unpack("fulcrum-job", bin), NativePrograms.unpack("fulcrum-keeper", bin));
+        Agent.Programs programs = Agent.Programs.unpack(bin);
         StoredJob label = Labels.open(LabelsTest.version1(), LabelsTest.NAME, LabelsTest.KEYS)
                 .job();
         String path = Path.of("src/test/resources/stored-job-1/image")

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.linux.memory.Adoption;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.pages.PageScan;
+import org.fulcrum.runtime.linux.trace.HomeVdso;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ProcessUsage;
@@ -80,7 +81,7 @@ public final class Holder implements HomeProcess.CrashRecord {
         Deputy deputy = leaving.park(image, _ -> {});
         LockSupport.parkNanos(AWAY_NANOS);
         HomeProcess returning = HomeProcess.unpark(deputy, image);
-        returning.layOut(image, runs, Adoption.NONE, HomeProcess.vdso());
+        returning.layOut(image, runs, Adoption.NONE, HomeVdso.localImage());
         try (StreamSocket socket = StreamSocket.connect(InetAddress.getLoopbackAddress(), port, TIMEOUT_MILLIS)) {
             returning.receive(socket, () -> PageRound.read(socket), bytes -> {});
         }
