@@ -37,7 +37,7 @@ record ChaosOptions(
     private static final int MAX_PROGRAMS = 64;
     private static final int MAX_SEED = 1 << 20;
 
-    /** What a run moves. */
+    /** The kinds of things that a run can move. */
     enum Subject {
         PROGRAMS,
         JOBS,

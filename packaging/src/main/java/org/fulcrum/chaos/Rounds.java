@@ -6,7 +6,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What the runs with jobs and with parts share. Both order several moves at the same time, round after round. */
+/** The rounds of a run with jobs or with parts. Each round orders several moves at the same time. */
 final class Rounds {
     /** A job ends after this many rounds of moves on average, and a new job takes its place. */
     private static final int MEAN_ROUNDS = 12;

@@ -61,8 +61,7 @@ record StepFault(JobFaultPoint point, Kind kind) {
             return false;
         }
         if (kind == Kind.KILL) {
-            runtime.awaitEnd();
-            runtime.start(Faults.others(victim));
+            runtime.restartAfterEnd(Chaos.NODES);
         } else if (kind == Kind.CUT) {
             Path held = runtime.heldFile();
             ChaosLab.await("the move is held at " + point, () -> Files.exists(held), end::toString);

@@ -194,6 +194,12 @@ public final class NodeRuntime {
         startWith("fulcrum", others);
     }
 
+    /** Waits for the end of the runtime, and starts a new one that must see all other nodes of a list. */
+    public void restartAfterEnd(List<String> nodes) {
+        awaitEnd();
+        start(nodes.stream().filter(other -> !other.equals(node)).toArray(String[]::new));
+    }
+
     /** Like {@link #start}, with another command in place of {@code fulcrum}. */
     public void startWith(String command, String... others) {
         // With its own session, the runtime gets its own share of the processors, as a service does (sched(7)).

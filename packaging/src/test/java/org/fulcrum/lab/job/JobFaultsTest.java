@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.fulcrum.lab.EachJobFaultPoint;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
@@ -66,16 +67,7 @@ class JobFaultsTest {
         assertEquals(List.of(node, ""), List.of(job.text("ends"), job.text("out")));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "JOB_FROZEN, n1, n1",
-        "JOB_FILES_CREATED, n2, n1",
-        "JOB_SENT, n1, n1",
-        "JOB_PREPARED, n2, n1",
-        "JOB_HANDED_OVER, n1, n2",
-        "JOB_RUNNING, n2, n2",
-        "JOB_LEFT, n1, n2"
-    })
+    @EachJobFaultPoint
     void callerNoticesNoFailureOfARuntime(JobFaultPoint point, String failing, String home) throws IOException {
         NodeRuntime runtime = new NodeRuntime(lab, failing);
         for (String fault : List.of("error", "kill")) {
@@ -83,10 +75,7 @@ class JobFaultsTest {
                 runtime.setFaultPoint(point.name(), fault);
                 CompletableFuture<Lab.CommandResult> move = startMove(job);
                 if (fault.equals("kill")) {
-                    runtime.awaitEnd();
-                    runtime.start(SharedLab.NODES.stream()
-                            .filter(node -> !node.equals(failing))
-                            .toArray(String[]::new));
+                    runtime.restartAfterEnd(SharedLab.NODES);
                 }
                 Lab.CommandResult unusedResult = move.join();
                 assertEndsOnlyOn(home, job);

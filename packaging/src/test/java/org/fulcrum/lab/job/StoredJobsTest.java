@@ -244,10 +244,7 @@ class StoredJobsTest {
             CompletableFuture<Lab.CommandResult> order = CompletableFuture.supplyAsync(
                     () -> verb.equals("resume") ? job.order(verb, failing) : job.order(verb),
                     Thread::startVirtualThread);
-            runtime.awaitEnd();
-            runtime.start(SharedLab.NODES.stream()
-                    .filter(node -> !node.equals(failing))
-                    .toArray(String[]::new));
+            runtime.restartAfterEnd(SharedLab.NODES);
             Lab.CommandResult unusedResult = order.join();
 
             if (home.equals("n3")) {

@@ -53,11 +53,6 @@ class PartFaultsTest {
         return job;
     }
 
-    private void restart(NodeRuntime runtime, String node) {
-        runtime.awaitEnd();
-        runtime.start(NODES.stream().filter(other -> !other.equals(node)).toArray(String[]::new));
-    }
-
     @ParameterizedTest
     @CsvSource({
         "JOB_FROZEN, n2, n2",
@@ -73,7 +68,7 @@ class PartFaultsTest {
         try (PartsJob job = startStream()) {
             runtime.setFaultPoint(point.name(), "kill");
             CompletableFuture<Lab.CommandResult> move = job.startMove("n2", "n3");
-            restart(runtime, failing);
+            runtime.restartAfterEnd(NODES);
             Lab.CommandResult unusedResult = move.join();
             job.awaitState("running");
 
@@ -88,7 +83,7 @@ class PartFaultsTest {
         try (PartsJob job = startStream()) {
             runtime.kill();
             job.order("migrate", "--job", job.id() + "p1", "n3").requireSuccess();
-            restart(runtime, "n1");
+            runtime.restartAfterEnd(NODES);
             job.assertStreamIsWhole();
         }
     }

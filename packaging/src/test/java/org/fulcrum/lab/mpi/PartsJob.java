@@ -128,8 +128,9 @@ final class PartsJob implements AutoCloseable {
                 Stream.concat(Stream.of("fulcrum"), Stream.of(words)).toArray(String[]::new));
     }
 
+    /** Orders the move of a part, or with an empty name that of a job without parts. */
     Lab.CommandResult migrate(String part, String node) {
-        return order("migrate", "--job", id + "/" + part, node);
+        return order("migrate", "--job", part.isEmpty() ? id : id + "/" + part, node);
     }
 
     CompletableFuture<Lab.CommandResult> startMove(String part, String node) {
@@ -147,7 +148,7 @@ final class PartsJob implements AutoCloseable {
                 "the job is not busy",
                 TIMEOUT,
                 () -> {
-                    result.set(part.isEmpty() ? order("migrate", "--job", id, node) : migrate(part, node));
+                    result.set(migrate(part, node));
                     return !requireNonNull(result.get()).errors().contains("job-busy");
                 },
                 () -> requireNonNull(result.get()).errors());

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.fulcrum.lab.EachJobFaultPoint;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Moves jobs whose ranks stay on their hosts, also while runtimes and machines fail. n4 gives the orders. n2 stands for
@@ -50,36 +49,25 @@ class StayingRanksFaultsTest {
         lab.close();
     }
 
-    private static CompletableFuture<Lab.CommandResult> startMove(RankJob rank, String node) {
-        return CompletableFuture.supplyAsync(
-                () -> rank.job().order("migrate", "--job", rank.job().id(), node),
-                task -> Thread.ofVirtual().start(task));
+    /** Starts the move of a job from n1 to n2, and returns when the move waits at a fault point of n1. */
+    private static CompletableFuture<Lab.CommandResult> holdMove(
+            RankJob rank, NodeRuntime oldHome, JobFaultPoint point) {
+        oldHome.setFaultPoint(point.name(), "hold");
+        CompletableFuture<Lab.CommandResult> move = rank.job().startMove("", "n2");
+        Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(oldHome.heldFile()));
+        return move;
     }
 
-    private void restart(NodeRuntime runtime, String node) {
-        runtime.awaitEnd();
-        runtime.start(NODES.stream().filter(other -> !other.equals(node)).toArray(String[]::new));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "JOB_FROZEN, n1, n1",
-        "JOB_FILES_CREATED, n2, n1",
-        "JOB_SENT, n1, n1",
-        "JOB_PREPARED, n2, n1",
-        "JOB_HANDED_OVER, n1, n2",
-        "JOB_RUNNING, n2, n2",
-        "JOB_LEFT, n1, n2"
-    })
+    @EachJobFaultPoint
     void rankHasOneHomeAfterTheFailureOfARuntime(JobFaultPoint point, String failing, String home) throws IOException {
         NodeRuntime runtime = new NodeRuntime(lab, failing);
         for (String fault : List.of("error", "kill")) {
             try (RankJob rank = new RankJob(lab, "n4", "n3")) {
                 String body = rank.pidOn("n3");
                 runtime.setFaultPoint(point.name(), fault);
-                CompletableFuture<Lab.CommandResult> move = startMove(rank, "n2");
+                CompletableFuture<Lab.CommandResult> move = rank.job().startMove("", "n2");
                 if (fault.equals("kill")) {
-                    restart(runtime, failing);
+                    runtime.restartAfterEnd(NODES);
                 }
                 Lab.CommandResult unusedResult = move.join();
                 rank.job().awaitState("running");
@@ -101,7 +89,7 @@ class StayingRanksFaultsTest {
             }
             NodeRuntime runtime = new NodeRuntime(lab, "n2");
             runtime.terminateForRestart();
-            restart(runtime, "n2");
+            runtime.restartAfterEnd(NODES);
             for (String node : List.of("n1", "n2", "n3")) {
                 rank.moveRank(node);
                 rank.signal();
@@ -117,9 +105,7 @@ class StayingRanksFaultsTest {
         NodeRuntime runtime = new NodeRuntime(lab, "n1");
         try (RankJob rank = new RankJob(lab, "n4", "n3")) {
             for (JobFaultPoint point : List.of(JobFaultPoint.JOB_FROZEN, JobFaultPoint.JOB_SENT)) {
-                runtime.setFaultPoint(point.name(), "hold");
-                CompletableFuture<Lab.CommandResult> move = startMove(rank, "n2");
-                Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
+                CompletableFuture<Lab.CommandResult> move = holdMove(rank, runtime, point);
                 rank.sendSignal();
                 Files.delete(runtime.heldFile());
                 move.join().requireSuccess();
@@ -135,9 +121,7 @@ class StayingRanksFaultsTest {
     void administratorResumesAJobWhoseNewHomeIsOff() throws IOException {
         NodeRuntime runtime = new NodeRuntime(lab, "n1");
         try (RankJob rank = new RankJob(lab, "n4", "n3")) {
-            runtime.setFaultPoint(JobFaultPoint.JOB_HANDED_OVER.name(), "hold");
-            CompletableFuture<Lab.CommandResult> unusedMove = startMove(rank, "n2");
-            Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
+            CompletableFuture<Lab.CommandResult> unusedMove = holdMove(rank, runtime, JobFaultPoint.JOB_HANDED_OVER);
             lab.off("n2");
             Files.delete(runtime.heldFile());
             rank.job().awaitState("in-doubt");
