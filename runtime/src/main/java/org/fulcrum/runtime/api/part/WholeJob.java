@@ -2,9 +2,11 @@ package org.fulcrum.runtime.api.part;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Destination;
@@ -23,6 +25,9 @@ import org.fulcrum.runtime.api.job.JobKey;
  * @param unreported the names of the other parts
  */
 public record WholeJob(boolean isOfSlurm, List<PartState> reported, List<String> unreported) {
+    /** The codes with which a node refuses an order for a part that has just left or ended. */
+    private static final Set<String> CODES_AFTER_A_MOVE = Set.of(Jobs.BUSY_CODE, "ended");
+
     /** The latest report about one part. {@code name} is its first node. */
     public record PartState(String name, JobKey key, boolean isStored, boolean hasEnded) {}
 
@@ -33,7 +38,8 @@ public record WholeJob(boolean isOfSlurm, List<PartState> reported, List<String>
     }
 
     /**
-     * Returns the parts that need an order to hibernate or to resume. Under Slurm, the others follow the first part.
+     * Returns the parts that need an order to hibernate, resume or cancel. Under Slurm, the others follow the first
+     * part.
      */
     public List<PartState> orderedParts() {
         return isOfSlurm ? reported.subList(0, 1) : reported;
@@ -156,6 +162,43 @@ public record WholeJob(boolean isOfSlurm, List<PartState> reported, List<String>
                         .thenCompose(hasEnded -> hasEnded
                                 ? CompletableFuture.completedFuture(0)
                                 : CompletableFuture.failedFuture(failure)));
+    }
+
+    /**
+     * Cancels the moves of all parts at the same time, and returns their targets. A part without a move is no failure,
+     * unless no part has a move.
+     *
+     * @param order cancels the move of one part, and returns its target
+     */
+    public CompletableFuture<String> cancel(Function<PartState, CompletableFuture<String>> order) {
+        List<CompletableFuture<String>> answers =
+                orderedParts().stream().map(order).toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .handle((_, _) -> answers)
+                .thenCompose(this::cancelledTargets);
+    }
+
+    private CompletableFuture<String> cancelledTargets(List<CompletableFuture<String>> answers) {
+        String targets = answers.stream()
+                .filter(answer -> !answer.isCompletedExceptionally())
+                .map(CompletableFuture::resultNow)
+                .distinct()
+                .collect(Collectors.joining(", "));
+        String effect = targets.isEmpty() ? "" : "; only the moves of other parts are cancelled";
+        for (int i = 0; i < answers.size(); i++) {
+            if (answers.size() > 1 && answers.get(i).isCompletedExceptionally()) {
+                Throwable failure = answers.get(i).exceptionNow();
+                String code = failure instanceof OperatorException refused ? refused.code() : "internal";
+                if (!code.equals("not-moving") && (targets.isEmpty() || !CODES_AFTER_A_MOVE.contains(code))) {
+                    return CompletableFuture.failedFuture(new OperatorException(
+                            code, "part " + reported.get(i).name + ": " + failure.getMessage() + effect));
+                }
+            }
+        }
+        return missingPart(effect)
+                .filter(_ -> !isOfSlurm)
+                .map(CompletableFuture::<String>failedFuture)
+                .orElseGet(() -> targets.isEmpty() ? answers.getFirst() : CompletableFuture.completedFuture(targets));
     }
 
     /** Returns one result for moves that run at the same time. The first failure counts, and else the sum. */

@@ -59,11 +59,7 @@ record CommandOrders(JobAccess site, FoundJob found, RequestFields fields) imple
     /** If the job is moving, follows the job to its next place. */
     @Override
     public CompletableFuture<Integer> signal(JobKey job, int signal) {
-        JobRow known = found.rows().stream()
-                .filter(row -> row.id().equals(job.id()))
-                .findFirst()
-                .orElseThrow();
-        return Answers.onNewThread(() -> signalWithRetries(known, signal));
+        return Answers.onNewThread(() -> signalWithRetries(found.rowOf(job), signal));
     }
 
     private int signalWithRetries(JobRow known, int signal) throws OperatorException {

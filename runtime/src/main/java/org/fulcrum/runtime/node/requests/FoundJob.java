@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Destination;
@@ -107,6 +108,19 @@ record FoundJob(List<JobRow> rows, List<String> unreported) {
 
     CompletableFuture<Integer> signal(PartOrders orders, int signal) {
         return whole().signal(orders, signal);
+    }
+
+    /** {@code order} cancels the move of one part, and returns its target. */
+    CompletableFuture<String> cancel(Function<JobRow, CompletableFuture<String>> order) {
+        return whole().cancel(part -> order.apply(rowOf(part.key())));
+    }
+
+    /** Returns the report about a part that gets an order. */
+    JobRow rowOf(JobKey part) {
+        return rows.stream()
+                .filter(row -> row.id().equals(part.id()))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Refuses a job that has no processes on a node that answers. */

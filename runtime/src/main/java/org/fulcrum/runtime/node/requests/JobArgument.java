@@ -27,6 +27,12 @@ record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<Proce
         return fields.text("job").matches("j-[a-z0-9]{12}|slurm/[^/]+");
     }
 
+    /** Returns all parts if the field names a whole job, and else only the named part. Asks nodes. */
+    FoundJob find() throws OperatorException {
+        JobRow job = site.knownJob(id());
+        return isWholeJob() ? FoundJob.withParts(job, site) : FoundJob.only(job);
+    }
+
     /** Returns the process that the field names; empty if the field has an id. */
     Optional<ProcessKey> process() throws OperatorException {
         return ProcessKey.parse(fields.text("job"), site.member().self()).map(launchedProcess);

@@ -15,18 +15,13 @@ import org.fulcrum.runtime.node.jobs.JobRow;
 
 /** Handles the requests that explain, move, store, resume or signal one job. */
 record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, MoveReply reply) {
-    /** Returns all parts if the request names a whole job, and else only the named part. */
-    private FoundJob find() throws OperatorException {
-        JobRow job = site.knownJob(name.id());
-        return name.isWholeJob() ? FoundJob.withParts(job, site) : FoundJob.only(job);
-    }
 
     private PartOrders orders(FoundJob job) {
         return new CommandOrders(site, job, fields);
     }
 
     JsonObject explain() throws OperatorException {
-        FoundJob job = find();
+        FoundJob job = name.find();
         return LocalReplies.ok(
                 "verdict",
                 SnapshotJson.verdict(
@@ -67,7 +62,7 @@ record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, Mov
     }
 
     JsonObject resume() throws OperatorException, IOException {
-        FoundJob job = find();
+        FoundJob job = name.find();
         return await(job.first(), job.resume(orders(job), Destination.parse(fields.text("to")), fields.flag("force")));
     }
 
@@ -78,7 +73,7 @@ record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, Mov
     }
 
     JsonObject kill() throws OperatorException {
-        FoundJob job = find();
+        FoundJob job = name.find();
         int count = LocalReplies.awaitEnd(job.signal(orders(job), fields.numberOrZero("signal")));
         JsonObject answer = LocalReplies.ok("processes", new JsonPrimitive(count));
         answer.addProperty("job", job.first().id());

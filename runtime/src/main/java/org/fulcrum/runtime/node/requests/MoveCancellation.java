@@ -7,6 +7,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.node.jobs.JobRow;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 
@@ -33,22 +34,27 @@ record MoveCancellation(JobAccess site, JobArgument name, ClusterOperator operat
     }
 
     private JsonObject cancelJob() throws OperatorException {
-        JobRow job = site.knownJob(name.id());
-        JobRow.Stored image = job.stored();
+        return LocalReplies.ok(
+                "to",
+                new JsonPrimitive(LocalReplies.awaitEnd(
+                        name.find().cancel(part -> Answers.onNewThread(() -> cancelPart(part))))));
+    }
+
+    /** Returns the target of the cancelled move. */
+    private String cancelPart(JobRow part) throws OperatorException {
+        JobRow.Stored image = part.stored();
         if (image == null) {
-            FoundJob.requireLiving(job);
-            return LocalReplies.ok(
-                    "to",
-                    new JsonPrimitive(
-                            LocalReplies.await(operator.jobs().cancel(new JobKey(job.id(), job.home(), job.pid())))));
+            FoundJob.requireLiving(part);
+            return LocalReplies.await(operator.jobs().cancel(new JobKey(part.id(), part.home(), part.pid())));
         }
         if (image.resumingOn().isEmpty()) {
             throw new OperatorException(
                     "not-moving",
                     "no move is in progress"
-                            + (job.detail().isEmpty() ? "" : "; the job is stored, and " + job.detail()));
+                            + (part.detail().isEmpty() ? "" : "; the job is stored, and " + part.detail()));
         }
-        return LocalReplies.ok("to", site.ask(image.resumingOn(), new JobRequest.CancelResume(job.id())));
+        return site.ask(image.resumingOn(), new JobRequest.CancelResume(part.id()))
+                .getAsString();
     }
 
     private JsonObject cancel(ProcessKey process) throws OperatorException {

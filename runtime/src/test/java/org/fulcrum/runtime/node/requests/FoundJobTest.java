@@ -135,4 +135,35 @@ class FoundJobTest {
         assertEquals("unreachable", codeOf(() -> LocalReplies.awaitEnd(job().signal(orders(), 9))));
         assertEquals(List.of("Kill n1", "Kill n2"), requests);
     }
+
+    /** Cancels the moves of all parts. A part's answer is its target, or else the code of its refusal. */
+    private String cancel(String... answers) throws OperatorException {
+        FoundJob job = job();
+        return LocalReplies.awaitEnd(job.cancel(part -> {
+            requests.add("Cancel " + part.home());
+            String answer = answers[job.rows().indexOf(part)];
+            return answer.matches("n[0-9]")
+                    ? CompletableFuture.completedFuture(answer)
+                    : CompletableFuture.failedFuture(new OperatorException(answer, "refused"));
+        }));
+    }
+
+    @Test
+    void cancelReachesAllPartsAndToleratesPartsWithoutAMove() throws OperatorException {
+        assertEquals("n5, n6", cancel("not-moving", "n5", "n6"));
+        assertEquals(List.of("Cancel n1", "Cancel n2", "Cancel n3"), requests);
+        assertEquals("n5", cancel(Jobs.BUSY_CODE, "n5", "not-moving"));
+        assertEquals("not-moving", codeOf(() -> cancel("not-moving", "not-moving", "not-moving")));
+    }
+
+    @Test
+    void cancelFailsIfTheMoveOfOnePartMayContinue() {
+        assertEquals("too-late", codeOf(() -> cancel("not-moving", "too-late", "not-moving")));
+        assertEquals(
+                "part n3: refused; only the moves of other parts are cancelled",
+                assertThrows(OperatorException.class, () -> cancel("n4", "n5", "too-late"))
+                        .getMessage());
+        further.set(1, row(2, JobRow.UNREACHABLE, "n5", 2));
+        assertEquals("unreachable", codeOf(() -> cancel("n4", "n5")));
+    }
 }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -97,11 +98,7 @@ public final class MoveSender {
             }
             String name = isForAllParts ? job.wholeName() : job.shortName();
             Answer.deliver(
-                    (isForAllParts ? job.reportedParts() : List.of(job))
-                            .stream()
-                                    .map(this::cancelPart)
-                                    .reduce(MoveSender::anySuccess)
-                                    .orElseThrow(),
+                    isForAllParts ? cancelAllParts(job) : cancelPart(job),
                     fxThread,
                     _ -> {
                         if (!isOwn) {
@@ -131,10 +128,11 @@ public final class MoveSender {
                 .orElseGet(() -> operator.jobs().cancel(part.job().key()));
     }
 
-    /** A part whose move has ended refuses. So only the refusal of all parts is a failure, and the first one counts. */
-    private static CompletableFuture<String> anySuccess(
-            CompletableFuture<String> first, CompletableFuture<String> second) {
-        return first.exceptionallyCompose(_ -> second.exceptionallyCompose(_ -> first));
+    private CompletableFuture<String> cancelAllParts(JobEntry job) {
+        Map<String, JobEntry> byId = job.reportedParts().stream().collect(Collectors.toMap(JobEntry::id, part -> part));
+        return job.wholeJob()
+                .cancel(part ->
+                        cancelPart(Objects.requireNonNull(byId.get(part.key().id()))));
     }
 
     /** Gives a job a new home, stores it in {@code JobCommands.STORAGE}, or lets a stored job resume. */
