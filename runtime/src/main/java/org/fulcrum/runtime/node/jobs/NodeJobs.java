@@ -198,8 +198,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     private List<JobTargets.Candidate> openNodes() {
         return site.nodes().stream()
                 .filter(row -> row.report().availability().isOpen() && site.exchangesJobsWith(row.name()))
-                .map(row -> new JobTargets.Candidate(
-                        row.name(), row.report().reading(), row.ageMillis() >= SiteJobs.SILENT_MILLIS))
+                .map(row -> new JobTargets.Candidate(row.name(), row.report().reading(), !site.isPresent(row)))
                 .toList();
     }
 

@@ -23,7 +23,7 @@ import org.fulcrum.runtime.security.Caller;
 /** Asks the nodes of the local site about jobs. Thread-safe. */
 public record SiteJobs(Membership membership) {
     /** A node whose news are older than this time may be off. */
-    static final long SILENT_MILLIS = 3_000;
+    private static final long SILENT_MILLIS = 3_000;
 
     /** Timeout for the answer of such a node. */
     private static final long SILENT_TIMEOUT_NANOS = 1_000_000_000;
@@ -46,6 +46,15 @@ public record SiteJobs(Membership membership) {
                 .releaseOf(node)
                 .map(NodeRelease.CURRENT::exchangesJobsWith)
                 .orElse(true);
+    }
+
+    /** Returns whether a node is this node, or has sent news in the last 3 s. Any other node may be off. */
+    boolean isPresent(MemberTable.Row<NodeReport> node) {
+        return node.name().equals(membership.name()) || node.ageMillis() < SILENT_MILLIS;
+    }
+
+    private Stream<String> presentNodes() {
+        return nodes().stream().filter(this::isPresent).map(MemberTable.Row::name);
     }
 
     private NodeRequests requests() {
@@ -76,10 +85,8 @@ public record SiteJobs(Membership membership) {
     /** Returns the nodes that can store jobs and have sent news just now. This node is first, if it is one of them. */
     public List<String> storingNodes() {
         String self = membership.name();
-        return nodes().stream()
-                .filter(row -> row.name().equals(self)
-                        || row.ageMillis() < SILENT_MILLIS && requests().storesJobs(row.name()))
-                .map(MemberTable.Row::name)
+        return presentNodes()
+                .filter(name -> name.equals(self) || requests().storesJobs(name))
                 .sorted(Comparator.comparing((String name) -> !name.equals(self))
                         .thenComparing(name -> name))
                 .toList();
@@ -107,18 +114,11 @@ public record SiteJobs(Membership membership) {
     /** Returns the further parts of a job that have a report, in their order. */
     public List<JobRow> furtherParts(JobRow first, Caller caller) {
         return new PartSearch(
-                        names -> survey(presentAmong(names), "", caller).rows(),
+                        names -> survey(presentNodes().filter(names::contains).toList(), "", caller)
+                                .rows(),
                         () -> stored("", caller).rows(),
                         () -> survey("", caller).jobs())
                 .furtherParts(first);
-    }
-
-    private List<String> presentAmong(List<String> names) {
-        return nodes().stream()
-                .filter(row -> row.name().equals(membership.name()) || row.ageMillis() < SILENT_MILLIS)
-                .map(MemberTable.Row::name)
-                .filter(names::contains)
-                .toList();
     }
 
     private JobSurvey survey(List<String> names, String id, Caller caller) {
@@ -138,7 +138,7 @@ public record SiteJobs(Membership membership) {
                     && (id.isEmpty() || !hasRunningJob(rows))
                     && (System.nanoTime() - startNanos < SILENT_TIMEOUT_NANOS
                             || (isLastSearch && rows.isEmpty())
-                            || hasRecentNews(pending.keySet()))) {
+                            || presentNodes().anyMatch(pending::containsKey))) {
                 CompletableFuture.anyOf(pending.values().toArray(CompletableFuture<?>[]::new))
                         .handle((_, _) -> true)
                         .completeOnTimeout(false, 200, TimeUnit.MILLISECONDS)
@@ -159,11 +159,6 @@ public record SiteJobs(Membership membership) {
 
     private static boolean hasRunningJob(List<JobRow> rows) {
         return rows.stream().anyMatch(row -> row.state().equals(JobRow.RUNNING));
-    }
-
-    private boolean hasRecentNews(Set<String> names) {
-        return names.contains(membership.name())
-                || nodes().stream().anyMatch(row -> names.contains(row.name()) && row.ageMillis() < SILENT_MILLIS);
     }
 
     /** Returns whether this node does the work for stored jobs that only one node of the site must do. */
