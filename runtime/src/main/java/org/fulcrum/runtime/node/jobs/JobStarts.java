@@ -56,7 +56,7 @@ public final class JobStarts {
                                 .matcher(ProcFs.executable(parent).orElse(""))
                                 .matches()
                         && ProcFs.realId(parent, "Uid").equals(ProcFs.realId(pid, "Uid")));
-        starter.ifPresent(_ -> ranks.of(pid)); // stores the rank while the process is at home
+        starter.ifPresent(_ -> ranks.of(pid)); // stores the rank before the program runs
         try {
             String command = starter.isPresent()
                     ? CommandLine.of(starter.get())

@@ -392,7 +392,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     @Override
     public boolean isRank(int pid) {
-        return overview.ranks().isRank(pid);
+        return overview.ranks().of(pid) >= 0;
     }
 
     @Override

@@ -3,38 +3,34 @@ package org.fulcrum.runtime.node.jobs;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 
-/** Knows the MPI ranks of processes. Stores them, because a deputy has no environment. Thread-safe. */
+/** Knows the MPI ranks of processes. Stores each rank, because a program may overwrite its environment. Thread-safe. */
 final class Ranks {
     private static final List<String> VARIABLES = List.of("OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK");
     private static final int MAX_PROCESSES = 16_384;
 
-    private record Known(long startTicks, int rank) {}
-
-    private final Map<Integer, Known> byPid = new ConcurrentHashMap<>();
-
-    /** Returns the rank of a process; -1 if it has none. */
-    int of(int pid) {
-        long startTicks = ProcFs.startTime(pid).orElse(-1L);
-        Known known = byPid.get(pid);
-        if (known == null || known.startTicks != startTicks) {
-            if (byPid.size() >= MAX_PROCESSES) {
-                byPid.entrySet()
-                        .removeIf(e -> e.getValue().rank < 0 || !ProcFs.isAlive(e.getKey(), e.getValue().startTicks));
-            }
-            known = new Known(startTicks, inEnvironment(ProcFs.environment(pid)));
-            byPid.put(pid, known);
-        }
-        return known.rank;
-    }
+    private final Map<ProcessId, Integer> known = new ConcurrentHashMap<>();
 
     /**
-     * Checks a process without a rank again, because it may have been seen before its execve(2) or while it was built.
+     * Returns the rank of a process; -1 if it has none. The answer -1 is never stored, because the process may get its
+     * variables later, from execve(2) or from the move that builds it.
      */
-    boolean isRank(int pid) {
-        byPid.computeIfPresent(pid, (_, known) -> known.rank < 0 ? null : known);
-        return of(pid) >= 0;
+    int of(int pid) {
+        ProcessId process = ProcessId.of(pid);
+        Integer stored = known.get(process);
+        if (stored != null) {
+            return stored;
+        }
+        int rank = inEnvironment(ProcFs.environment(pid));
+        if (rank >= 0) {
+            if (known.size() >= MAX_PROCESSES) {
+                known.keySet().removeIf(other -> !other.isAlive());
+            }
+            known.put(process, rank);
+        }
+        return rank;
     }
 
     private static int inEnvironment(Map<String, String> environment) {
