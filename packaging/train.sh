@@ -65,6 +65,8 @@ program=$!
 kill "$program" 2>/dev/null || true
 kill "$node" 2>/dev/null || true
 until_done "$end_seconds" ended || kill -9 "$node" 2>/dev/null || true
+# A node that ends during its warm-up can leave the control group of its test program.
+find /sys/fs/cgroup -type d -name "fulcrum-guest-$(stat -Lc %i /proc/self/ns/pid)-$node-*" -delete 2>/dev/null || true
 node=
 for cache in node cli; do
   if [ -s "$work/$cache.aot" ]; then

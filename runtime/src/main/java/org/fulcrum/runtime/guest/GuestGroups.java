@@ -1,9 +1,11 @@
 package org.fulcrum.runtime.guest;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +28,12 @@ final class GuestGroups {
     private static final String RUNTIME_PID =
             Long.toString(ProcessHandle.current().pid());
 
+    /** The hierarchies in which this runtime has removed the leftovers. That happens before its first group there. */
+    private static final Set<Path> CLEANED_ROOTS = new HashSet<>();
+
+    /** The number of links of a directory without subdirectories. */
+    private static final int LEAF_LINKS = 2;
+
     private static final List<String> LIMITS = List.of("memory.max", "memory.high", "cpu.max", "cpuset.cpus");
 
     /** The node's group in cgroup v2, and its parents. */
@@ -42,12 +50,9 @@ final class GuestGroups {
         for (String controller : List.of("memory", "pids")) {
             try {
                 prefix = "fulcrum-guest-" + Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino") + "-";
-                Path parent = parentFor(controller);
-                removeLeftovers(parent);
-                parents.add(parent);
-                if (unified.indexOf(parent) == 0) {
-                    removeLeftovers(unified.getLast());
-                }
+                List<Path> groups = groupsFor(controller);
+                removeLeftoversOnce(groups.getLast(), prefix);
+                parents.add(groups.getFirst());
             } catch (IOException e) {
                 LOG.warn(
                         LogEvent.NODE_LIMITED,
@@ -58,7 +63,8 @@ final class GuestGroups {
         }
     }
 
-    private static Path parentFor(String controller) throws IOException {
+    /** Returns the node's group with a controller, and its parents. */
+    private static List<Path> groupsFor(String controller) throws IOException {
         String cgroups = KernelFiles.read(Path.of("/proc/self/cgroup"));
         String mounts = KernelFiles.read(Path.of("/proc/self/mountinfo"));
         List<Path> version1 = CgroupDirectories.directoriesOf(cgroups, mounts, controller);
@@ -69,7 +75,7 @@ final class GuestGroups {
         if (version1.isEmpty()) {
             enableForChildren(groups.getFirst(), controller);
         }
-        return groups.getFirst();
+        return groups;
     }
 
     /** With cgroup v2, only the root group may have both processes and children with limits (cgroups(7)). */
@@ -96,16 +102,40 @@ final class GuestGroups {
                 || ProcFs.status(Integer.parseInt(pid), "PPid").equals(Optional.of(RUNTIME_PID));
     }
 
-    private void removeLeftovers(Path parent) throws IOException {
-        try (DirectoryStream<Path> groups = Files.newDirectoryStream(parent, prefix + "*")) {
+    private static synchronized void removeLeftoversOnce(Path root, String prefix) {
+        if (CLEANED_ROOTS.add(root)) {
+            removeLeftovers(root, prefix);
+        }
+    }
+
+    /**
+     * Removes the groups of ended runtimes at any depth, because such a runtime may have had another parent group. An
+     * ended runtime may also have had the pid of this runtime.
+     */
+    static void removeLeftovers(Path parent, String prefix) {
+        try (DirectoryStream<Path> groups = Files.newDirectoryStream(parent, Files::isDirectory)) {
             for (Path group : groups) {
-                String runtimePid = String.valueOf(group.getFileName())
-                        .substring(prefix.length())
-                        .split("-")[0];
-                if (!Files.exists(Path.of("/proc", runtimePid))) {
-                    GuestGroup.remove(group);
+                String name = String.valueOf(group.getFileName());
+                if (name.startsWith(prefix)) {
+                    String runtimePid = name.substring(prefix.length()).split("-", 2)[0];
+                    if (runtimePid.equals(RUNTIME_PID) || !Files.exists(Path.of("/proc", runtimePid))) {
+                        GuestGroup.remove(group);
+                    }
+                } else if (mayHaveChildren(group)) {
+                    removeLeftovers(group, prefix);
                 }
             }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.debug("cannot search {} for the groups of ended runtimes: {}", parent, e.getMessage());
+        }
+    }
+
+    /** Saves the listing of most groups, which have dozens of files each. */
+    private static boolean mayHaveChildren(Path group) {
+        try {
+            return !Files.getAttribute(group, "unix:nlink").equals(LEAF_LINKS);
+        } catch (IOException removed) {
+            return false;
         }
     }
 
