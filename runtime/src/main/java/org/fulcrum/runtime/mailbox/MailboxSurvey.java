@@ -46,12 +46,18 @@ final class MailboxSurvey {
 
     /** The ranks of a job search at the same time. Only the first asks all nodes, and the others use its result. */
     Result find(MailboxQuery query, long timeoutNanos) throws InterruptedException {
-        Result likely = among(List.copyOf(likelyNodes), query, timeoutNanos);
+        List<String> asked = List.copyOf(likelyNodes);
+        Result likely = among(asked, query, timeoutNanos);
         if (likely.node().isPresent()) {
             return likely;
         }
         askingAll.lockInterruptibly();
         try {
+            Result foundMeanwhile = among(
+                    likelyNodes.stream().filter(node -> !asked.contains(node)).toList(), query, timeoutNanos);
+            if (foundMeanwhile.node().isPresent()) {
+                return foundMeanwhile;
+            }
             Result result = among(
                     Stream.concat(likelyNodes.stream(), nodes.get().stream())
                             .distinct()
