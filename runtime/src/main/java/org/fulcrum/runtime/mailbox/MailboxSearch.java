@@ -33,8 +33,8 @@ final class MailboxSearch {
     private final MailboxQuery query;
     private Optional<String> lastNode = Optional.empty();
 
-    /** The node that the latest survey has found. */
-    private Optional<String> foundNode = Optional.empty();
+    /** Where the owner has gone with its job, as a former home or a survey has last reported. */
+    private Optional<String> newHome = Optional.empty();
 
     private long timeoutNanos = FIRST_TIMEOUT_NANOS;
     private long nextSurveyNanos = System.nanoTime();
@@ -56,7 +56,7 @@ final class MailboxSearch {
         List<String> first = Stream.of(
                         Optional.of(office.nodeName()).filter(_ -> office.isOfMovedJob(query.receiver())),
                         lastNode,
-                        foundNode,
+                        newHome,
                         Optional.of(query.receiver().home()))
                 .flatMap(Optional::stream)
                 .toList();
@@ -94,6 +94,9 @@ final class MailboxSearch {
             MailboxLocation location = answer.get();
             if (location.isDisowned()) {
                 isDeniedByHome |= location.code() == MailboxLocation.Code.ENDED;
+                if (!location.node().equals(node)) {
+                    newHome = Optional.of(location.node());
+                }
                 next.push(location.node());
                 continue;
             }
@@ -125,11 +128,11 @@ final class MailboxSearch {
         MailboxSurvey.Result result = office.survey().find(query, timeoutNanos);
         nextSurveyNanos = System.nanoTime() + Math.min(timeoutNanos - FIRST_TIMEOUT_NANOS, MAX_SURVEY_PAUSE_NANOS);
         if (result.node().isPresent()) {
-            foundNode = result.node();
-            return follow(List.of(foundNode.get()));
+            newHome = result.node();
+            return follow(List.of(newHome.get()));
         }
         boolean hasEnded =
-                isDeniedByHome && result.isComplete() && foundNode.isEmpty() && !office.isOfMovedJob(query.sender());
+                isDeniedByHome && result.isComplete() && newHome.isEmpty() && !office.isOfMovedJob(query.sender());
         return hasEnded ? Optional.of(notFound(MailboxLocation.Code.ENDED)) : Optional.empty();
     }
 

@@ -99,6 +99,7 @@ public final class Mailboxes {
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, ROOT_DIRECTORY_PERMISSIONS);
         owners = new MailOwners(runDirectory, node);
+        removeOfEndedOwners(); // comes first, because only its hidden file shows that a copy never ran
         removeLeftovers();
     }
 

@@ -55,6 +55,10 @@ final class MailNodes implements AutoCloseable {
             return directory.resolve(name).resolve(Mailboxes.DIRECTORY).resolve(Integer.toString(USER));
         }
 
+        MailboxSearch search(Address sender, Address receiver) {
+            return new MailboxSearch(office, office.query(sender, receiver, USER));
+        }
+
         List<MailLane> lanes() {
             return office.lanes();
         }

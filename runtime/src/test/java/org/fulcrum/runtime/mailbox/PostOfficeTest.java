@@ -192,4 +192,40 @@ class PostOfficeTest {
         job.forward(List.of(LIVING), "a");
         assertFalse(Files.exists(node("b").file(moved)));
     }
+
+    @Test
+    void copyThatNeverRanIsNoEndedOwnerForTheNextRuntime(@TempDir Path run) throws Exception {
+        Address moved = new Address("b", 20, 2);
+        Mailboxes first = new Mailboxes(run, "c", "a");
+        Process copy = new ProcessBuilder("cat").start();
+        Path hidden = new JobMailboxes(first, new JobUser(USER, USER, List.of()))
+                .create(first.file(moved, USER).toString(), ProcessId.of((int) copy.pid()));
+        copy.destroyForcibly().waitFor();
+
+        Mailboxes next = new Mailboxes(run, "c", "a");
+        next.removeOfEndedOwners();
+
+        assertFalse(Files.exists(hidden));
+        assertEquals(
+                MailboxLocation.Code.UNKNOWN,
+                next.owners().locateWithoutOwner(moved).code());
+    }
+
+    /** The first home b has forgotten the job, as after a reboot. The runtime of the new home c has left the site. */
+    @Test
+    void ownerThatHasLeftWithItsJobDoesNotEndWhileItsNewHomeIsAbsent() throws Exception {
+        Address moved = new Address("b", 20, 2);
+        MailNodes.Node newHome = nodes.add("c");
+        JobMailboxes job = new JobMailboxes(newHome.mailboxes, new JobUser(USER, USER, List.of()));
+        Path unusedHidden = job.create(newHome.file(moved).toString(), LIVING);
+        node("b").mailboxes.owners().depart(new ProcessId(moved.pid(), moved.start()), "c");
+        MailboxSearch search = node("a").search(SENDER, moved);
+        assertEquals(MailboxLocation.Code.UNKNOWN, search.find().code());
+
+        nodes.switchOff("b");
+        MailNodes.Node unusedRebooted = nodes.add("b");
+        nodes.switchOff("c");
+
+        assertEquals(MailboxLocation.Code.UNKNOWN, search.find().code());
+    }
 }
