@@ -19,6 +19,9 @@
 /* The options of ssh(1) that take a value. */
 #define WITH_VALUE "BbcDEeFIiJLlmOoPpQRSWw"
 
+/* The options of ssh(1) that ask for a tunnel or a subsystem. If they were ignored, the call would seem to succeed. */
+#define UNSUPPORTED "DLNRsWw"
+
 /* The server of a part may still be starting. */
 #define CONNECT_TRIES 250
 #define CONNECT_PAUSE_MICROS 20000
@@ -27,6 +30,8 @@ struct request {
 	const char *host;
 	const char *user; /* or NULL */
 	bool has_input;
+	bool is_background;
+	char unsupported; /* the letter of such an option, or 0 */
 	char **command;
 };
 
@@ -39,7 +44,10 @@ static const char *tools(void)
 static char **parse_options(char **word, struct request *request)
 {
 	for (const char *letter = *word + 1; *letter != '\0'; letter++) {
-		request->has_input &= *letter != 'n';
+		request->has_input &= *letter != 'n' && *letter != 'f';
+		request->is_background |= *letter == 'f';
+		if (strchr(UNSUPPORTED, *letter) != NULL)
+			request->unsupported = *letter;
 		if (strchr(WITH_VALUE, *letter) != NULL) {
 			const char *value = letter[1] != '\0' || word[1] == NULL ? letter + 1 : *++word;
 
@@ -164,6 +172,17 @@ static void *send_input(void *socket)
 	return NULL;
 }
 
+/* Returns in a child. The caller sees a success. */
+static void enter_background(void)
+{
+	pid_t child = fork();
+
+	if (child < 0)
+		err(EXIT_SHELL, "cannot continue in the background");
+	if (child > 0)
+		_exit(EXIT_SUCCESS);
+}
+
 void call(const char *name, char **arguments)
 {
 	struct request request = parse(arguments + 1);
@@ -175,9 +194,14 @@ void call(const char *name, char **arguments)
 
 	if (request.host == NULL || !find_part(request.host, &part) || !is_own_user(request.user))
 		become_real(name, arguments, request.host);
+	if (request.unsupported != 0)
+		errx(EXIT_SHELL, "the option -%c does not work between the parts of a job; %s", request.unsupported,
+		     request.unsupported == 's' ? "use rsync or `scp -O`" : "connect directly to the part's port");
 	connection = connect_to(request.host, part);
 	if (!send_request(connection, request.command))
 		err(EXIT_SHELL, "cannot send a command to %s", request.host);
+	if (request.is_background)
+		enter_background();
 	if (!request.has_input)
 		shutdown(connection, SHUT_WR);
 	else if (pthread_create(&sender, NULL, send_input, &connection) != 0)

@@ -138,6 +138,37 @@ class PartFaultsTest {
     }
 
     @Test
+    void cancelOfTheJobReachesTheMoveOfItsSecondPart() throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, "n2");
+        try (PartsJob job = startStream()) {
+            runtime.setFaultPoint(JobFaultPoint.JOB_FROZEN.name(), "hold");
+            CompletableFuture<Lab.CommandResult> move = job.startMove("n2", "n3");
+            Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
+            Lab.CommandResult cancel = job.order("cancel", job.id());
+            Files.delete(runtime.heldFile());
+
+            assertEquals(
+                    "the move of " + job.id() + " to n3 is cancelled",
+                    cancel.requireSuccess().strip());
+            assertEquals(1, move.join().status());
+            assertEquals(List.of("n1", "n2"), job.homes());
+            job.assertStreamIsWhole();
+        }
+    }
+
+    @Test
+    void remoteShellRefusesATunnelAndRunsACommandInTheBackground() throws IOException {
+        String script = """
+        ssh -N -L 8080:localhost:80 n2; echo tunnel $?
+        ssh -f n2 'until [ -e returned ]; do sleep 0.1; done; hostname >remote'; echo background $?
+        touch returned; until [ -s remote ]; do sleep 0.1; done; cat remote
+        """;
+        try (PartsJob job = new PartsJob(lab, "n4", "--nodes n1,n2", script)) {
+            assertEquals("tunnel 255\nbackground 0\nn2", job.finish());
+        }
+    }
+
+    @Test
     void remoteShellAdmitsOnlyTheJob() throws IOException {
         try (PartsJob job = new PartsJob(
                 lab,

@@ -118,9 +118,7 @@ class PartProgramsTest {
                 .toList();
     }
 
-    /**
-     * Each line names another remote shell in another way. The lab's own shell would start the ranks outside the job.
-     */
+    /** Each line sets the remote shell in another way. */
     @Test
     void plainMpirunStaysInTheJobWhenItsRemoteShellIsSet() throws IOException {
         String script = """
@@ -137,6 +135,17 @@ class PartProgramsTest {
             assertEquals(
                     Collections.nCopies(5, job.id() + " " + job.id() + "p1"),
                     job.finish().lines().toList());
+        }
+    }
+
+    /** The server of the lab's shell listens on the node n2, but the job's address of n2 leads to the part. */
+    @Test
+    void plainMpirunFailsWithAnotherRemoteShell() throws IOException {
+        String script = "mpirun --mca plm_rsh_agent " + lab.stateDirectory().resolve("bin/lab-rsh")
+                + " --map-by node -n 2 hostname || echo failed";
+        try (PartsJob job = new PartsJob(lab, "n4", "--nodes n1,n2", script)) {
+            assertTrue(job.finish().endsWith("failed"), () -> job.text("out"));
+            assertTrue(job.text("err").contains("Connection refused"), () -> job.text("err"));
         }
     }
 }
