@@ -1,0 +1,71 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+
+/**
+ * The last steps of a {@link Requeue}. They complete its result, and remove what it has left in Slurm and on the node.
+ */
+record RequeueEnd(RequeueState state) {
+    void finish(Optional<SlurmJob> living) throws IOException {
+        boolean hasResumed = living.filter(found -> found.isOn(state.record().target())
+                        && (hasResumedHere()
+                                || Ticket.of(found).filter(Ticket::isOpen).isEmpty()))
+                .isPresent();
+        if (hasResumed
+                && state.result() instanceof MoveResult.Moved(MoveCost cost, List<Reason> _)
+                && cost.to().equals(Job.STORAGE)) {
+            double totalMillis = state.timers().totalMillis();
+            state.setResult(new MoveResult.Moved(
+                    new MoveCost(cost.from(), state.record().target(), cost.bytes(), totalMillis, (double)
+                            (System.currentTimeMillis() - state.record().pausedMillis()))));
+        }
+        state.store(state.record().with(RequeueRecord.Stage.DONE));
+        state.context().faults().reached(SlurmFaultPoint.SLURM_MOVED);
+    }
+
+    void cleanUp(RequeueRules.Answer answer, Optional<SlurmJob> living) throws IOException {
+        state.interim().remove();
+        if (answer instanceof RequeueRules.Answer.Silence) {
+            throw new IOException(state.trouble());
+        }
+        if (!state.record().drainReason().isEmpty()) {
+            SlurmController.drain(state.context().self(), state.record().drainReason());
+        }
+        state.context().watch().undrainingJobs().remove(state.job().id());
+        state.turn().pass();
+        Ticket ticket = state.ticket();
+        boolean isLatest = living.flatMap(Ticket::of)
+                .filter(stored -> stored.isOpen() && stored.restarts() > ticket.restarts())
+                .isEmpty();
+        if (isLatest && !state.record().firstTarget().equals(Job.STORAGE)) {
+            state.reservation().remove(living);
+        }
+        // The node that resumes a stored job settles its ticket.
+        if (isLatest && living.isPresent() && state.fate() != LocalJobs.Fate.IS_STORED && !hasResumedHere()) {
+            settle(ticket);
+        }
+        state.context().records().delete(state.job().id());
+    }
+
+    private boolean hasResumedHere() {
+        return state.record().isPaused() && state.fate() == LocalJobs.Fate.HAS_LEFT;
+    }
+
+    private void settle(Ticket ticket) throws IOException {
+        if (state.record().ticketText().isEmpty()) { // release 0.2 has begun the handover
+            SlurmController.change(
+                    state.job().slurmId(),
+                    now -> now.isRequeueable() && !state.record().wasRequeueable() ? List.of("Requeue=0") : List.of());
+            return;
+        }
+        Tickets.settle(state.job().slurmId(), ticket, state.record().endMillis(System.currentTimeMillis()));
+    }
+}
