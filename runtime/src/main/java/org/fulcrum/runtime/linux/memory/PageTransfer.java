@@ -6,9 +6,11 @@ import static org.fulcrum.runtime.abi.SocketFlags.MSG_WAITALL;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Bandwidth;
 import org.fulcrum.runtime.linux.trace.Injection;
@@ -36,9 +38,8 @@ public final class PageTransfer {
 
     private static final int VECTOR_BYTES = 16;
     private static final int HEADER_BYTES = 56;
-    private static final int CALLS_PER_BATCH = 4;
 
-    /** Max bytes per batch if the bandwidth is limited. */
+    /** Max bytes per call if the bandwidth is limited. */
     private static final long LIMITED_BYTES = 1 << 20;
 
     private final TracedProcess process;
@@ -85,49 +86,57 @@ public final class PageTransfer {
 
     private void transfer(PageRuns runs, int nr, int flags, String description) throws IOException {
         RemainingPages left = new RemainingPages(runs);
+        Deque<PageRun> chunk = new ArrayDeque<>();
         long done = 0;
-        while (!left.isEmpty()) {
+        while (!left.isEmpty() || !chunk.isEmpty()) {
+            if (chunk.isEmpty()) {
+                takeChunk(left, nr == Nr.SENDMSG && Bandwidth.OF_NODE.isLimited(), chunk);
+            }
             Injection.Payload payload = process.injection().new Payload();
-            List<Step> steps = new ArrayList<>();
-            List<Long> expected = new ArrayList<>();
-            boolean isLimited = nr == Nr.SENDMSG && Bandwidth.OF_NODE.isLimited();
-            while (!left.isEmpty() && steps.size() < (isLimited ? 1 : CALLS_PER_BATCH)) {
-                long header = addMessage(left, isLimited ? LIMITED_BYTES : CHUNK_BYTES, payload, expected);
-                steps.add(Step.of(description, nr, fd, header, flags));
-            }
-            if (isLimited) {
-                Bandwidth.OF_NODE.await(expected.getFirst());
-            }
+            long header = addMessage(chunk, payload);
             payload.write();
-            long[] results = process.batch(process.leader(), steps);
-            for (int i = 0; i < results.length; i++) {
-                if (results[i] != expected.get(i)) {
-                    throw new IOException(description + " of process " + process.leader() + ": the stream ended after "
-                            + (done + results[i]) + " of " + runs.bytes() + " bytes");
-                }
-                done += results[i];
+            // SIGCONT interrupts a call of a traced process, even if the signal is blocked.
+            long result =
+                    process.batch(process.leader(), List.of(Step.tolerant(description, nr, fd, header, flags)))[0];
+            if (result == 0 || result < 0 && result != -Errno.EINTR) {
+                throw new IOException(
+                        description + " of process " + process.leader() + ": the stream ended after " + done + " of "
+                                + runs.bytes() + " bytes" + (result == 0 ? "" : ": " + Errno.name((int) -result)));
             }
+            removeBytes(chunk, Math.max(0, result));
+            done += Math.max(0, result);
             progress.accept(done);
         }
     }
 
-    /** Adds the message for one call to the payload, and its size to {@code sizes}. Returns the message's address. */
-    private static long addMessage(RemainingPages left, long maxBytes, Injection.Payload payload, List<Long> sizes) {
-        ByteBuffer vectors = ByteBuffer.allocate(MAX_VECTORS * VECTOR_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        long total = 0;
-        int count = 0;
-        while (!left.isEmpty() && count < MAX_VECTORS && total < maxBytes) {
-            PageRun run = left.take(maxBytes - total);
-            vectors.putLong(run.start()).putLong(run.length());
-            total += run.length();
-            count++;
+    private static void takeChunk(RemainingPages left, boolean isLimited, Deque<PageRun> chunk) {
+        long maxBytes = isLimited ? LIMITED_BYTES : CHUNK_BYTES;
+        long bytes = 0;
+        while (!left.isEmpty() && chunk.size() < MAX_VECTORS && bytes < maxBytes) {
+            chunk.add(left.take(maxBytes - bytes));
+            bytes += chunk.getLast().length();
         }
-        byte[] used = new byte[count * VECTOR_BYTES];
-        vectors.get(0, used);
-        long at = payload.add(used);
+        if (isLimited) {
+            Bandwidth.OF_NODE.await(bytes);
+        }
+    }
+
+    private static void removeBytes(Deque<PageRun> chunk, long bytes) {
+        for (long rest = bytes; rest > 0; ) {
+            PageRun first = chunk.removeFirst();
+            if (rest < first.length()) {
+                chunk.addFirst(new PageRun(first.start() + rest, first.end()));
+            }
+            rest -= first.length();
+        }
+    }
+
+    /** Adds the message for one call to the payload, and returns its address. */
+    private static long addMessage(Deque<PageRun> chunk, Injection.Payload payload) {
+        ByteBuffer vectors = ByteBuffer.allocate(chunk.size() * VECTOR_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        chunk.forEach(run -> vectors.putLong(run.start()).putLong(run.length()));
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        header.putLong(16, at).putLong(24, count);
-        sizes.add(total);
+        header.putLong(16, payload.add(vectors.array())).putLong(24, chunk.size());
         return payload.add(header.array());
     }
 }
