@@ -4,8 +4,8 @@
  *   fulcrum-keeper agent PID FD   executes system calls for the runtime PID, over that runtime's socket FD
  *   fulcrum-keeper stub JOB MASK  stands in for a job at its first home (stub.c)
  *
- * The runtime builds a job from agents: they become the keeper, the processes and the pumps (pump.c). An agent ends
- * when its socket closes. So an unfinished job disappears with the runtime.
+ * The runtime builds a job from agents: they become the keeper, the processes, the pumps (pump.c) and the guard
+ * (../guard). An agent ends when its socket closes. So an unfinished job disappears with the runtime.
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -25,6 +25,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "../guard/guard.h"
 #include "pump.h"
 #include "signals.h"
 #include "stub.h"
@@ -32,6 +33,7 @@
 /* These numbers are also in Agent.java. */
 enum { CHANNEL = 0, DATA_BYTES = 64 << 10 };
 enum { ORDER_ADDRESS = -1, ORDER_FORK = -2, ORDER_KEEP = -3, ORDER_PUMP = -4, ORDER_HOLD = -5, ORDER_EXECUTE = -6 };
+enum { ORDER_FILTER = -7, ORDER_GUARD = -8 };
 enum { MAX_ARGUMENTS = 63 };
 
 /* A request. The answer has the same size, with the result in place of the number. */
@@ -64,14 +66,17 @@ static long fork_agent(uint64_t flags, pid_t pid, int exit_signal, int channel)
 }
 
 /* Reaps children until there are none. Stores the status of the job's first process before that process disappears. */
-static __attribute__((noreturn)) void keep(pid_t first, int status_file)
+static __attribute__((noreturn)) void keep(pid_t first, int status_file, int guard_state)
 {
 	siginfo_t end;
 
 	close(CHANNEL);
+	if (guard_state >= 0)
+		guard_follow_deadline(guard_state);
 	while (waitid(P_ALL, 0, &end, WEXITED | WNOWAIT | __WALL) == 0) {
 		/* The file's offset is shared. If it is not 0, a later process has got the same pid. */
 		if (end.si_pid == first && lseek(status_file, 0, SEEK_CUR) == 0) {
+			guard_await_end();
 			dprintf(status_file, "%d\n", wait_status(&end));
 			fsync(status_file);
 		}
@@ -119,6 +124,8 @@ static void serve(void)
 			result = (long)message.data;
 		else if (number == ORDER_FORK)
 			result = fork_agent((uint64_t)a[0], (pid_t)a[1], (int)a[2], (int)a[3]);
+		else if (number == ORDER_FILTER)
+			result = guard_install_filter();
 		else if (number >= 0)
 			result = syscall(number, a[0], a[1], a[2], a[3], a[4], a[5]);
 		if (number == ORDER_FORK && result == 0)
@@ -127,7 +134,9 @@ static void serve(void)
 		if (write(CHANNEL, &message, (size_t)bytes) != bytes)
 			return;
 		if (number == ORDER_KEEP)
-			keep((pid_t)a[0], (int)a[1]);
+			keep((pid_t)a[0], (int)a[1], (int)a[2]);
+		if (number == ORDER_GUARD)
+			guard_run((char *)a[0], a[1]);
 		if (number == ORDER_HOLD)
 			hold();
 		if (number == ORDER_EXECUTE)

@@ -13,7 +13,8 @@ $(OUT)/%: %.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
 # fulcrum-run sends requests to the node with the same code as libfulcrum.
-$(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h ../self/output.h numpy_version.c numpy_version.h
+$(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h ../self/output.h numpy_version.c numpy_version.h \
+		protection.c protection.h
 
 # fulcrum-run and fulcrum-job are the two ends of a remote start.
 JOB := $(addprefix ../job/,channel.c part.c reader.c relay.c shared_files.c tls.c) $(wildcard ../job/*.h)
@@ -23,7 +24,7 @@ $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) \
 		$(wildcard ../slurm/script.[ch] ../slurm/witness.[ch] ../keeper/signals.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
-$(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch]) Makefile | $(OUT)
+$(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch] ../guard/*.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
 $(OUT)/fulcrum-part: $(wildcard ../part/*.[ch]) Makefile | $(OUT)

@@ -28,12 +28,14 @@
 #include "../self/conversation.h"
 #include "../self/output.h"
 #include "numpy_version.h"
+#include "protection.h"
 
 #define ANSWER_TIMEOUT_MILLIS 20000
 #define SHORT_TIMEOUT_MILLIS 3000
 #define BUSY_PAUSE_MILLIS 200
 #define MAX_NAME_BYTES 64
 #define MAX_NODES_BYTES 16384
+#define MAX_PROTECT_BYTES 8300
 #define MAX_BUSY_TRIES 300
 #define MAX_ANSWER_BYTES (64 * 1024)
 
@@ -48,6 +50,7 @@ struct options {
 	const char *home; /* "best", "here", "chosen" (by another node), or NULL: the node decides */
 	const char *name; /* name of the job, or NULL */
 	const char *nodes; /* the nodes of a job with a job network, their number, or NULL */
+	const char *protect; /* the time between two checkpoints, or NULL */
 	bool or_else_run; /* true to run the program even if no node manages it */
 	int numpy;	  /* the result of numpy_version */
 };
@@ -77,7 +80,8 @@ static void usage(FILE *to)
 {
 	fputs("usage: fulcrum-run [--portable | --native] [--best] [--no-auto] [--other-clusters]\n"
 	      "                   [--home best|here] [--nodes LIST|N] [--name NAME] [--or-else-run]\n"
-	      "                   [--if-possible] [--] PROG [ARGS...]\n"
+	      "                   [--if-possible] [--protect TIME [--protect-except PATH]...]\n"
+	      "                   [--] PROG [ARGS...]\n"
 	      "Runs a program so that Fulcrum can move it to another node.\n\n"
 	      "  --portable     allow only instructions that all nodes support, by environment\n"
 	      "                 variables; the default if the nodes differ\n"
@@ -88,6 +92,9 @@ static void usage(FILE *to)
 	      "  --home here    start the program on this node, also with run.home=best\n"
 	      "  --nodes LIST|N give the job a part on each of these nodes, or on the N best;\n"
 	      "                 mpirun and ssh reach the parts, and each part can move\n"
+	      "  --protect TIME write a checkpoint at this interval, such as 10m; if its node\n"
+	      "                 dies, the job and its files continue from the last one\n"
+	      "  --protect-except PATH  leave this file or directory as it is at a restart\n"
 	      "  --name NAME    show the job with this name in 'fulcrum jobs'\n"
 	      "  --no-auto      move the program only on request\n"
 	      "  --other-clusters  allow automatic moves to other sites\n"
@@ -103,7 +110,8 @@ static void usage(FILE *to)
 
 static bool send_request(const struct conversation *connection, const struct options *options)
 {
-	char question[MAX_NODES_BYTES + 336];
+	char question[MAX_NODES_BYTES + MAX_PROTECT_BYTES + 336];
+	char protect[MAX_PROTECT_BYTES] = "";
 	char nodes[MAX_NODES_BYTES + 16] = "";
 	char name[MAX_NAME_BYTES + 16] = "";
 	char home[32] = "";
@@ -119,12 +127,15 @@ static bool send_request(const struct conversation *connection, const struct opt
 		snprintf(name, sizeof(name), ",\"name\":\"%s\"", options->name);
 	if (options->nodes != NULL)
 		snprintf(nodes, sizeof(nodes), ",\"nodes\":\"%s\"", options->nodes);
+	if (options->protect != NULL)
+		snprintf(protect, sizeof(protect), ",\"protect\":\"%s\",\"protectExcept\":\"%s\"", options->protect,
+			 protection_exceptions());
 	if (options->numpy != 0)
 		snprintf(numpy, sizeof(numpy), ",\"numpy\":%d", options->numpy);
-	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s%s%s%s}\n",
+	length = snprintf(question, sizeof(question), "{\"verb\":\"register\",\"pid\":%ld%s%s%s%s%s%s%s%s%s}\n",
 			  (long)getpid(), numpy,
 			  options->automatic ? "" : ",\"auto\":false", options->best ? ",\"best\":true" : "",
-			  options->other_clusters ? ",\"others\":true" : "", cpu, home, name, nodes);
+			  options->other_clusters ? ",\"others\":true" : "", cpu, home, name, nodes, protect);
 
 	return conversation_send(connection, question, (size_t)length);
 }
@@ -193,6 +204,10 @@ static enum outcome request_registration(struct conversation *connection, const 
 			return OTHER_HOME;
 		if (notice != NULL && *notice++ == '"')
 			print_error("%.*s", json_quoted_length(notice), notice);
+		if (options->protect != NULL && !json_true(answer, "\"protects\"")) {
+			print_error("refused: this node does not know --protect; upgrade it");
+			return REFUSED;
+		}
 		set_environment(answer);
 		if (is_first_part)
 			part_begin_first(getenv("FULCRUM_PART_TOOLS"));
@@ -315,6 +330,8 @@ static int parse(int argc, char **argv, struct options *options)
 					      {"home", required_argument, NULL, 'm'},
 					      {"name", required_argument, NULL, 'j'},
 					      {"nodes", required_argument, NULL, 'l'},
+					      {"protect", required_argument, NULL, 't'},
+					      {"protect-except", required_argument, NULL, 'x'},
 					      {"no-auto", no_argument, NULL, 'a'},
 					      {"other-clusters", no_argument, NULL, 'c'},
 					      {"or-else-run", no_argument, NULL, 'o'},
@@ -350,6 +367,15 @@ static int parse(int argc, char **argv, struct options *options)
 		case 'l':
 			options->nodes = checked_text("--nodes", optarg, MAX_NODES_BYTES);
 			break;
+		case 't':
+			options->protect = checked_text("--protect", optarg, MAX_NAME_BYTES / 2);
+			break;
+		case 'x':
+			if (!protection_add_exception(optarg)) {
+				print_error("--protect-except %s: its directory does not exist, or all paths exceed 4,000 bytes", optarg);
+				exit(EXIT_USAGE);
+			}
+			break;
 		case 'a':
 			options->automatic = false;
 			break;
@@ -377,6 +403,17 @@ static int parse(int argc, char **argv, struct options *options)
 		print_error("--nodes excludes --home, --best, --or-else-run and --if-possible");
 		exit(EXIT_USAGE);
 	}
+	if (options->protect == NULL && *protection_exceptions() != '\0') {
+		print_error("--protect-except requires --protect");
+		exit(EXIT_USAGE);
+	}
+	if (options->protect != NULL && (options->nodes != NULL || options->best || options->or_else_run ||
+					 (options->home != NULL && strcmp(options->home, "here") != 0))) {
+		print_error("--protect excludes --nodes, --home best, --best, --or-else-run and --if-possible");
+		exit(EXIT_USAGE);
+	}
+	if (options->protect != NULL)
+		options->home = "here";
 	if (optind == argc) {
 		usage(stderr);
 		exit(EXIT_USAGE);
@@ -389,8 +426,11 @@ int main(int argc, char **argv)
 	struct options options = {.automatic = true};
 	int program = parse(argc, argv, &options);
 	enum outcome outcome;
+	const char *problem;
 
 	options.numpy = numpy_version(argv + program);
+	if (options.protect != NULL)
+		protection_prepare();
 	outcome = register_with_node(&options);
 	if (outcome == OTHER_HOME) {
 		run_remotely(&options, argv + program);
@@ -404,6 +444,8 @@ int main(int argc, char **argv)
 			return outcome == REFUSED ? EXIT_REFUSED : EX_UNAVAILABLE;
 		print_error("running %s without Fulcrum; the program cannot be moved to another node", argv[program]);
 	}
+	if (options.protect != NULL && (problem = protection_await()) != NULL)
+		print_error("the job starts, but %s", problem);
 	is_optional = false; /* a program that cannot start always gets its message */
 	return execute(argv + program);
 }

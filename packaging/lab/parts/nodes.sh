@@ -36,6 +36,7 @@ cluster.key=$state/$1/cluster.key
 tls.sites=$state/keys
 state.directory=$state/$1/state
 checkpoint.directory=$state/checkpoints/$(site_of "$1")
+checkpoint.lease=10
 reboot.command=$state/bin/lab-reboot
 automation=$automation
 warm.up=${FULCRUM_LAB_WARM_UP:-yes}

@@ -149,4 +149,10 @@ public final class Errno {
 
     /** No such device. */
     public static final int ENODEV = 19;
+
+    /** The two paths are on different file systems. */
+    public static final int EXDEV = 18;
+
+    /** No space is left. */
+    public static final int ENOSPC = 28;
 }

@@ -690,4 +690,7 @@ public final class Nr {
 
     /** sethostname(2). */
     public static final int SETHOSTNAME = 170;
+
+    /** chown(2). */
+    public static final int CHOWN = 92;
 }

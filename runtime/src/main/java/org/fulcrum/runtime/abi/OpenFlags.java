@@ -28,6 +28,10 @@ public final class OpenFlags {
     public static final int O_PATH_CLOEXEC = 0x20_0000 | 0x8_0000;
 
     public static final int PATH_MAX = 4096;
+    public static final int NAME_MAX = 255;
+
+    /** In place of the nanoseconds for utimensat(2): leaves this time as it is. */
+    public static final long UTIME_OMIT = (1L << 30) - 2;
 
     public static final int R_OK = 4;
 

@@ -15,9 +15,15 @@ public record MoveCost(String from, String to, long bytes, double totalMillis, d
     /** Stands for the checkpoint directory wherever a node is expected. No node can have this name. */
     public static final String STORAGE = "(storage)";
 
+    /** The destination of a checkpoint, after which the job continues at its home. */
+    public static final String CHECKPOINT = "(checkpoint)";
+
     /** Returns the move as the rest of a sentence about the process or the job. */
     public String describe() {
         String figures = "%s, %.0f ms".formatted(ByteSize.of(bytes), totalMillis);
+        if (to.equals(CHECKPOINT)) {
+            return "has a new checkpoint: %s, frozen %.0f ms".formatted(figures, frozenMillis);
+        }
         if (to.equals(STORAGE)) {
             return "is stored, and has left " + from + ": " + figures;
         }

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param keeperPid pid of the job's keeper on this node; 0 at the first home, and -1 if the job has ended in storage
  * @param slurmId id of the Slurm job in whose control groups the job has started; empty for other jobs
  * @param parts all parts, if this job is one part of a job with a job network; else empty
+ * @param protection one element if the job must survive the crash of its node
  */
 public record Job(
         @Numbered(1) String id,
@@ -31,17 +32,22 @@ public record Job(
         @Numbered(9) long firstStartTicks,
         @Numbered(10) int keeperPid,
         @Numbered(11) String slurmId,
-        @Numbered(12) List<Part> parts) {
+        @Numbered(12) List<Part> parts,
+        @Numbered(13) List<Protection> protection) {
     /** The prefix of a job that is named by its id in Slurm. */
     public static final String SLURM_PREFIX = "slurm/";
 
     /** Stands for the checkpoint directory wherever a node is expected. No node can have this name. */
     public static final String STORAGE = MoveCost.STORAGE;
 
+    /** The destination of a checkpoint, after which the job continues at its home. */
+    public static final String CHECKPOINT = MoveCost.CHECKPOINT;
+
     /** Entries of earlier runtimes lack the last fields. */
     public Job {
         slurmId = Objects.requireNonNullElse(slurmId, "");
         parts = List.copyOf(Objects.requireNonNullElse(parts, List.of()));
+        protection = List.copyOf(Objects.requireNonNullElse(protection, List.of()));
     }
 
     /** Creates a job without a job network. */
@@ -69,6 +75,7 @@ public record Job(
                 firstStartTicks,
                 keeperPid,
                 slurmId,
+                List.of(),
                 List.of());
     }
 
@@ -99,7 +106,8 @@ public record Job(
 
     /** Returns another part of the same job, before it has processes. */
     public Job newPart(int position) {
-        return new Job(idOfPart(position), name, command, uid, user, startedMillis, 1, 0, 0, 0, slurmId, parts);
+        return new Job(
+                idOfPart(position), name, command, uid, user, startedMillis, 1, 0, 0, 0, slurmId, parts, protection);
     }
 
     /** Returns whether the job has started in a job of Slurm. */
@@ -129,12 +137,25 @@ public record Job(
 
     /** Returns this job as its next home sees it before the job has processes there. */
     public Job atNextHome() {
-        return new Job(id, name, command, uid, user, startedMillis, epoch + 1, 0, 0, 0, slurmId, parts);
+        return new Job(id, name, command, uid, user, startedMillis, epoch + 1, 0, 0, 0, slurmId, parts, protection);
     }
 
     /** Returns this job with its processes. */
     public Job withPids(int pid, long startTicks, int keeper) {
-        return new Job(id, name, command, uid, user, startedMillis, epoch, pid, startTicks, keeper, slurmId, parts);
+        return new Job(
+                id,
+                name,
+                command,
+                uid,
+                user,
+                startedMillis,
+                epoch,
+                pid,
+                startTicks,
+                keeper,
+                slurmId,
+                parts,
+                protection);
     }
 
     /** Returns the name of the file that receives the output after {@code --nohup}. */
@@ -144,11 +165,34 @@ public record Job(
 
     /** Returns this job, which has no processes yet, as the first of some parts. */
     public Job asFirstPart(String program, List<Part> all) {
-        return new Job(id, name, program, uid, user, startedMillis, 1, 0, 0, 0, slurmId, all);
+        return new Job(id, name, program, uid, user, startedMillis, 1, 0, 0, 0, slurmId, all, protection);
     }
 
     /** Returns whether this job is one part of a job that has further parts. */
     public boolean hasPeers() {
         return parts.size() > 1;
+    }
+
+    /** Returns whether the job must survive the crash of its node. */
+    public boolean isProtected() {
+        return !protection.isEmpty();
+    }
+
+    /** Returns this job with a protection. */
+    public Job with(Protection wanted) {
+        return new Job(
+                id,
+                name,
+                command,
+                uid,
+                user,
+                startedMillis,
+                epoch,
+                firstPid,
+                firstStartTicks,
+                keeperPid,
+                slurmId,
+                parts,
+                List.of(wanted));
     }
 }

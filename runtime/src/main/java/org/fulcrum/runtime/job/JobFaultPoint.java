@@ -21,5 +21,12 @@ public enum JobFaultPoint {
     /** New home: this node has taken the lease of a stored job, and has built nothing yet. */
     JOB_TAKEN,
     /** New home: the lease says that the job has resumed; this node has not recorded that yet. */
-    JOB_RESUMED
+    JOB_RESUMED,
+    /**
+     * Home of a protected job: the image of a checkpoint is written, and the job runs again; the previous checkpoint
+     * still counts.
+     */
+    JOB_CHECKPOINT_WRITTEN,
+    /** New home of a protected job: its files are as at the checkpoint, but its undo logs still count. */
+    JOB_ROLLED_BACK
 }

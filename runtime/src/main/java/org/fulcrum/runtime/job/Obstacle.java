@@ -21,12 +21,14 @@ public enum Obstacle {
     PID_FILE,
     PROCESS,
     REFUSED,
+    RESTART,
     SCRATCH,
     SLURM,
     START_TIME,
     STORAGE,
     STREAM,
-    TARGET;
+    TARGET,
+    UNPROTECTED;
 
     /** Returns the code for scripts, such as {@code job-local-file}. */
     public String code() {

@@ -45,6 +45,8 @@ public final class LogEvent {
     public static final Marker JOB_RESUMED = MarkerFactory.getMarker("job.resumed");
     public static final Marker JOB_STORED_LONG = MarkerFactory.getMarker("job.stored-long");
     public static final Marker JOB_RESOLVED = MarkerFactory.getMarker("job.resolved");
+    public static final Marker JOB_UNPROTECTED = MarkerFactory.getMarker("job.unprotected");
+    public static final Marker JOB_LEASE_ENDED = MarkerFactory.getMarker("job.lease-ended");
     public static final Marker JOB_LOST = MarkerFactory.getMarker("job.lost");
     public static final Marker REBOOT_STEP = MarkerFactory.getMarker("reboot.step");
     public static final Marker REBOOT_FAILED = MarkerFactory.getMarker("reboot.failed");

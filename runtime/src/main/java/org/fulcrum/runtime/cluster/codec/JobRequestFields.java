@@ -40,7 +40,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
         REBOOT,
         SURVEY_SLURM,
         HAND_OVER,
-        STORE_PARTS
+        STORE_PARTS,
+        CHECKPOINT
     }
 
     private JobRequestFields(Kind kind, String job, String text) {
@@ -73,6 +74,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case JobRequest.SlurmLimits r -> new JobRequestFields(Kind.SLURM_LIMITS, r.job(), r.json());
             case JobRequest.Hibernate r ->
                 new JobRequestFields(Kind.HIBERNATE, r.job(), r.pid(), "", 0, r.nohup(), false);
+            case JobRequest.Checkpoint r ->
+                new JobRequestFields(Kind.CHECKPOINT, r.job(), r.pid(), "", 0, false, false);
             case JobRequest.ListStored r -> new JobRequestFields(Kind.LIST_STORED, r.job(), "");
             case JobRequest.Resume r ->
                 new JobRequestFields(
@@ -119,6 +122,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case FREE -> new JobRequest.Free(text);
             case SLURM_LIMITS -> new JobRequest.SlurmLimits(job, text);
             case HIBERNATE -> new JobRequest.Hibernate(job, pid, first);
+            case CHECKPOINT -> new JobRequest.Checkpoint(job, pid);
             case LIST_STORED -> new JobRequest.ListStored(job);
             case RESUME -> new JobRequest.Resume(job, text, first, second);
             case CANCEL_RESUME -> new JobRequest.CancelResume(job);

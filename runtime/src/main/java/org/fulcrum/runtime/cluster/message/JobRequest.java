@@ -122,6 +122,9 @@ public sealed interface JobRequest {
     /** Stores a job. {@code pid} is its first process. */
     record Hibernate(String job, int pid, boolean nohup) implements OfStorage {}
 
+    /** Writes a checkpoint of a protected job. {@code pid} is its first process. */
+    record Checkpoint(String job, int pid) implements OfStorage {}
+
     /**
      * Asks the home of the first part of a Slurm job for an allocation without the caller's node.
      *

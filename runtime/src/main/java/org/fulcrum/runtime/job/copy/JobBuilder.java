@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.VdsoImage;
@@ -58,6 +59,9 @@ public final class JobBuilder implements AutoCloseable {
         /** The description is read, and nothing is built from it yet. */
         default void described(JobImage image) {}
 
+        /** Follows the creation of a keeper that {@link Staging} lacks. All processes inherit its restrictions. */
+        default void confine(Agent keeper) throws IOException {}
+
         /** The keeper exists, and no other process of the image yet. */
         default void keeperCreated(ProcessId keeper) {}
 
@@ -104,7 +108,7 @@ public final class JobBuilder implements AutoCloseable {
         observer.described(image);
         if (early == null) {
             early = new EarlyProcesses(
-                    place.root, new EarlyFamily(List.of()), image.time().clocks());
+                    place.root, new EarlyFamily(List.of()), image.time().clocks(), observer::confine);
         }
         NewFamily processes = new NewFamily(early, image, user);
         family = processes;
@@ -189,8 +193,8 @@ public final class JobBuilder implements AutoCloseable {
     }
 
     /** Lets the job outlive the runtime. A descriptor of the runtime receives the job's status of wait(2), as text. */
-    public void keep(int statusFile) {
-        Objects.requireNonNull(family, "the job is not built").keep(statusFile);
+    public void keep(int statusFile, OptionalInt deadlineFile) {
+        Objects.requireNonNull(family, "the job is not built").keep(statusFile, deadlineFile);
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -313,15 +314,15 @@ public final class NewFamily implements AutoCloseable {
     }
 
     /** Lets the keeper and the parent of the first process outlive the runtime. One of them stores the job's status. */
-    public void keep(int statusFile) {
+    public void keep(int statusFile, OptionalInt deadlineFile) {
         for (FamilyPlan.Birth birth : births) {
             if (birth.process().pid() == image.firstPid() && birth.process().parent() != FamilyPlan.KEEPER) {
                 Agent parent = agent(birth.process().parent());
                 parent.become(user);
-                parent.keep(image.firstPid(), statusFile);
+                parent.keep(image.firstPid(), statusFile, deadlineFile);
             }
         }
-        keeper.keep(image.firstPid(), statusFile);
+        keeper.keep(image.firstPid(), statusFile, deadlineFile);
     }
 
     @Override

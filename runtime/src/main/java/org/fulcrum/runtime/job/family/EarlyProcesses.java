@@ -34,8 +34,14 @@ public final class EarlyProcesses implements AutoCloseable {
     private final NewSessions sessions;
     private final Map<Integer, Agent> agents = new HashMap<>();
 
+    /** Restricts a keeper before it has children. */
+    public interface Confinement {
+        void apply(Agent keeper) throws IOException;
+    }
+
     /** Makes an agent of root create the keeper, whose clocks continue from the given values, and then the others. */
-    public EarlyProcesses(Agent root, EarlyFamily family, Clocks.Reading clocks) throws IOException {
+    public EarlyProcesses(Agent root, EarlyFamily family, Clocks.Reading clocks, Confinement confinement)
+            throws IOException {
         this.family = family;
         enterTimeNamespace(root, Clocks.offsetsFor(clocks));
         agents.put(FamilyPlan.KEEPER, root.fork(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWIPC, 0, SIGCHLD));
@@ -46,12 +52,13 @@ public final class EarlyProcesses implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         try {
+            confinement.apply(agent(FamilyPlan.KEEPER));
             for (FamilyPlan.Birth birth : family.births()) {
                 Agent child = create(agent(birth.creator()), birth, () -> sparePid);
                 agents.put(birth.process().pid(), child);
                 sessions.lead(child, birth.process());
             }
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             close();
             throw e;
         }

@@ -38,7 +38,11 @@ final class ArrivedParts implements AutoCloseable {
         if (early.isPresent()) {
             throw new IOException("received a message that does not belong to this step of a move");
         }
-        EarlyProcesses processes = new EarlyProcesses(root, stage.family(), stage.clocks());
+        EarlyProcesses processes = new EarlyProcesses(
+                root,
+                stage.family(),
+                stage.clocks(),
+                keeper -> context.protection().confine(root, keeper, handover.record()));
         early = Optional.of(processes);
         handover.claim(ProcessId.of(processes.keeperPid()));
         StreamServer server = context.moves().server();

@@ -83,6 +83,9 @@ public final class JobArrival implements AutoCloseable {
         context.rootBlocker()
                 .or(() -> context.home().refusal(offer.job()).map(Obstacle.REFUSED::blocker))
                 .ifPresent(reasons::add);
+        if (offer.job().isProtected() && context.home().store().isEmpty()) {
+            reasons.add(Obstacle.REFUSED.blocker(context.self() + " has no checkpoint.directory for a protected job"));
+        }
         if (offer.job().isPart()) {
             reasons.addAll(context.networks().check());
         }

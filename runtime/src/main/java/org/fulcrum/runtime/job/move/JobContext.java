@@ -23,6 +23,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
 import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.job.network.PartNetworks;
+import org.fulcrum.runtime.job.protection.Guards;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -54,6 +55,7 @@ public record JobContext(
         DeputyChanges deputies,
         Agent.Programs programs,
         Pumps pumps,
+        Guards guards,
         PartNetworks networks,
         Supplier<PartPeers> parts,
         MoveEstimate estimate,
@@ -155,5 +157,9 @@ public record JobContext(
 
     void reached(JobFaultPoint point) {
         moves.faults().reached(point);
+    }
+
+    JobProtection protection() {
+        return new JobProtection(this);
     }
 }

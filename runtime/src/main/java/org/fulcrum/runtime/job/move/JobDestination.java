@@ -24,6 +24,11 @@ public interface JobDestination extends FileTarget, AutoCloseable {
     /** Returns whether the thread waits for an answer that has a timeout of its own. Any thread may ask. */
     boolean isWaiting();
 
+    /** Returns whether the job continues at its home when the destination has its image. Such a move has no commit. */
+    default boolean leavesJobAtHome() {
+        return false;
+    }
+
     /** Returns the findings about a job that needs this much further memory. A blocker ends the move. */
     List<Reason> offer(Job job, JobUser user, Reservation.Cpu cpu, long bytes) throws IOException;
 

@@ -94,10 +94,15 @@ public final class JobMove {
             new JobFreeze(context, handover).gather();
             progress.failIfCancelled();
             progress.phase(MovePhase.BUILD);
+            context.protection().beforeStop(job);
             destination.begin(handover, preflight, progress);
             List<Reason> blockers = freezeUntilSteady(handover);
             if (!blockers.isEmpty()) {
                 return new MoveResult.Refused(blockers);
+            }
+            if (destination.leavesJobAtHome()) {
+                progress.programResumed();
+                return new MoveResult.Moved(progress.cost());
             }
             reportCommit(handover);
             return rolledBack(destination.name() + " has discarded its copy of the job");
@@ -148,7 +153,9 @@ public final class JobMove {
                 blockers = offer(members, frozen);
                 if (blockers.isEmpty()) {
                     write(handover, frozen);
-                    commit(handover, freeze, frozen);
+                    if (!destination.leavesJobAtHome()) {
+                        commit(handover, freeze, frozen);
+                    }
                 }
                 return blockers;
             } finally {
@@ -183,6 +190,7 @@ public final class JobMove {
             throw new MoveFailed(Obstacle.BUSY.code(), "the job has got a signal while it was stored; try again");
         }
         progress.beginCommit();
+        context.protection().beforeCommit(job);
         LateSignals.noteCapture(handover.copy(), freeze.members(), found.inventory());
         freeze.leaveWaiting();
         handover.succeed(
@@ -194,7 +202,8 @@ public final class JobMove {
                         job.keeperPid() == 0 ? frozen.writtenScratch() : List.of(),
                         preflight.namedPaths(found),
                         frozen.errorFile(),
-                        List.of()));
+                        List.of(),
+                        handover.record().copy().boot()));
         fileBytes = found.fileBytes(false);
         removeOriginals = found.systemV()::removeOwn;
     }

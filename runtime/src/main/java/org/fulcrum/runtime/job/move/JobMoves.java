@@ -39,6 +39,9 @@ public interface JobMoves extends JobTransport {
     /** Returns the orders for stored jobs. */
     JobStorage storage();
 
+    /** Returns the checkpoints of protected jobs. */
+    JobCheckpoints checkpoints();
+
     /** Returns what starts jobs with a job network. */
     PartLauncher parts();
 

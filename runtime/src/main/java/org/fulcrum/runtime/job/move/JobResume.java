@@ -132,6 +132,10 @@ public final class JobResume {
         progress.programFrozen();
         progress.jobMeasured(label.memoryBytes(), label.seal().fileBytes());
         progress.phase(MovePhase.STREAM);
+        if (label.job().isProtected()) {
+            warnings.addAll(new JobRestart(context, agent, entry, label)
+                    .prepare(handover.record().job(), options.acceptsChangedFiles(), progress));
+        }
         try (UserAgent reading = new UserAgent(root.fork(0, 0, SIGCHLD), agent.user(), 0);
                 SealedReader reader = context.store()
                         .open(reading, entry.name())
@@ -146,6 +150,11 @@ public final class JobResume {
             context.prepareAncestor(root, handover.record(), participant);
             new NewCopy(context, records, root, handover, participant)
                     .build(reader, Staging.NONE, () -> {}, () -> beginCommit(progress));
+            context.guards()
+                    .noteCheckpoint(
+                            handover.record().moveId(),
+                            label.storedMillis(),
+                            label.seal().fileBytes());
         }
     }
 

@@ -31,6 +31,7 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
                 context.mailboxesOf(record).unseal(copy.processes());
                 openNetwork(context.networkOf(record.job()));
                 copy.resume(context.deputies()::resume);
+                context.protection().afterStop(record.job());
             }
             case RUNNING -> run();
             case LEFT -> leave();
@@ -62,7 +63,9 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
         Optional<PartNetwork> network = context.networks().ofMove(record.moveId());
         network.ifPresent(created -> created.begin(record.job()));
         openNetwork(network);
+        context.protection().begin(record);
         copy.resume(context.deputies()::resume);
+        context.protection().afterStop(record.job());
         for (int pid : context.home().members(record.job())) {
             try {
                 ProcessKey unusedKey =

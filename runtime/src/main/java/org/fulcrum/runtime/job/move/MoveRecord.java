@@ -16,6 +16,7 @@ import org.fulcrum.runtime.job.copy.NewFamily;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.JobUser;
 
 /**
@@ -42,6 +43,7 @@ public record MoveRecord(
      * @param namedPaths those of the entries that the job has named
      * @param errorFile at the first home, the path of the job's standard error if that is a file; else empty
      * @param returned at the first home, one element if the return of the files needs the owner's attention
+     * @param boot identifies the boot of the machine in which the copy has existed
      */
     public record Copy(
             ProcessId keeper,
@@ -50,13 +52,14 @@ public record MoveRecord(
             List<ScratchEntry> scratch,
             List<String> namedPaths,
             String errorFile,
-            List<ReturnState> returned) {
+            List<ReturnState> returned,
+            String boot) {
         static Copy of(ProcessId keeper, List<FrozenCopy.Locks> locks) {
-            return new Copy(keeper, locks, 0, List.of(), List.of(), "", List.of());
+            return new Copy(keeper, locks, 0, List.of(), List.of(), "", List.of(), ProcFs.currentBoot());
         }
 
         public Copy with(ReturnState outcome) {
-            return new Copy(keeper, locks, movedSignals, scratch, namedPaths, errorFile, List.of(outcome));
+            return new Copy(keeper, locks, movedSignals, scratch, namedPaths, errorFile, List.of(outcome), boot);
         }
     }
 

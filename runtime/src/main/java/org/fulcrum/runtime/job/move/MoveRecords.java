@@ -114,4 +114,12 @@ public final class MoveRecords {
             }
         }
     }
+
+    /** Removes the record of an ended move that no other node asks about. */
+    public void remove(String moveId) throws IOException {
+        if (get(moveId).filter(record -> record.state().isFinal()).isPresent()) {
+            files.delete(moveId);
+            byId.remove(moveId);
+        }
+    }
 }

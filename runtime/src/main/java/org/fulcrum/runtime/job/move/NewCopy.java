@@ -50,6 +50,7 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
                 handover.copy().setLocks(built.locks(), true);
             }
             StayingRanks.claim(context, built.bodyOffers());
+            context.protection().prepareDirectory(record);
             beforeRecord.run();
             NativeMemory path =
                     NativeMemory.ofString(records.statusFile(record.moveId()).toString());
@@ -67,7 +68,9 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
                                     built.first().startTicks(),
                                     built.keeper().pid()),
                     MoveRecord.Copy.of(built.keeper(), built.locks()));
-            builder.keep(status);
+            OptionalInt deadline = context.protection().openDeadline(record);
+            deadline.ifPresent(pool::add);
+            builder.keep(status, deadline);
         }
         context.reached(JobFaultPoint.JOB_PREPARED);
     }
@@ -79,6 +82,11 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
                 context.networks()
                         .ofMove(handover.record().moveId())
                         .ifPresent(network -> network.remember(image.routes()));
+            }
+
+            @Override
+            public void confine(Agent keeper) throws IOException {
+                context.protection().confine(root, keeper, handover.record());
             }
 
             @Override

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -20,6 +21,11 @@ public record StoreCleanup(JobContext context) {
 
     /** Removes a draft or a used image, or gives a lease back. After a failure, {@link #tidyAll} tries again. */
     void tidy(MoveRecord ended) {
+        if (ended.state() == JobHandover.RUNNING
+                && ended.job().isProtected()
+                && ended.job().firstPid() != 0) {
+            return; // the image is the job's checkpoint
+        }
         try (UserAgent agent = context.agentOf(ended.user(), 0)) {
             context.store().open(agent, ended.image()).tidy(ended.state(), ended.moveId());
         } catch (IOException | RuntimeException e) {

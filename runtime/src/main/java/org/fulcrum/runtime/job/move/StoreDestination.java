@@ -156,13 +156,15 @@ public final class StoreDestination implements JobDestination {
     @Override
     public void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException {
         MoveRecord record = handover.record();
+        begin(record.image(), record, preflight, progress).create();
+    }
+
+    /** Begins an image in the directory with a name, and returns that directory. */
+    ImageDirectory begin(String name, MoveRecord record, JobPreflight preflight, MoveProgress progress)
+            throws IOException {
         draft = new Draft(
-                record,
-                store.open(agent, record.image()),
-                AccountGroups.of(record.user().uid()),
-                preflight.agent(),
-                progress);
-        draft.directory.create();
+                record, store.open(agent, name), AccountGroups.of(record.user().uid()), preflight.agent(), progress);
+        return draft.directory;
     }
 
     @Override
@@ -179,17 +181,29 @@ public final class StoreDestination implements JobDestination {
     public void receive(FrozenJob job, List<Relay> relays, LongConsumer progress) throws IOException {
         Draft begun = Objects.requireNonNull(draft);
         syncFileSystems(job, begun.ofJob);
+        begun.directory.writeLabel(
+                write(job, relays, progress, List.of()), store.keys().current());
+    }
+
+    /** Writes the image of a hibernation or of a checkpoint. Returns its label, which is not written yet. */
+    StoredJob write(FrozenJob job, List<Relay> relays, LongConsumer progress, List<StoredJob.Checkpoint> checkpoint)
+            throws IOException {
+        Draft begun = Objects.requireNonNull(draft);
+        long frozenMillis = System.currentTimeMillis();
         // Other writers have changed such a file all along.
         List<String> watched = job.sharedFiles().stream()
                 .filter(file -> !file.has(UsedFile.Use.OUTSIDER))
                 .map(UsedFile::path)
+                .filter(path -> begun.record.job().protection().stream().noneMatch(wanted -> wanted.exempts(path)))
                 .toList();
         Set<String> written = job.sharedFiles().stream()
                 .filter(file -> begun.record.job().hasPeers() && file.has(UsedFile.Use.WRITTEN))
                 .map(UsedFile::path)
                 .collect(Collectors.toSet());
         StoredJob.Seal seal;
-        try (SealedWriter writer = begun.directory.write(_ -> begun.progress.requireWanted())) {
+        try (SealedWriter writer = begun.directory.write(
+                checkpoint.stream().mapToLong(StoredJob.Checkpoint::image).sum(),
+                _ -> begun.progress.requireWanted())) {
             writer.writeRecord(
                     FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(begun.ofJob, watched, written)));
             job.writeTo(writer, relays, progress);
@@ -197,21 +211,20 @@ public final class StoreDestination implements JobDestination {
         }
         MoveRecord record = begun.record;
         ProcessTerms terms = record.terms();
-        begun.directory.writeLabel(
-                new StoredJob(
-                        record.job(),
-                        record.user(),
-                        begun.accountGroups,
-                        new StoredJob.Terms(terms.kind(), terms.automatic(), terms.otherSites()),
-                        cpu.needs(),
-                        cpu.withheld(),
-                        job.memoryBytes() + job.examination().fileBytes(true),
-                        resumesAutomatically,
-                        System.currentTimeMillis(),
-                        context.self(),
-                        NodeRelease.CURRENT.number(),
-                        seal),
-                store.keys().current());
+        return new StoredJob(
+                record.job(),
+                record.user(),
+                begun.accountGroups,
+                new StoredJob.Terms(terms.kind(), terms.automatic(), terms.otherSites()),
+                cpu.needs(),
+                cpu.withheld(),
+                job.memoryBytes() + job.examination().fileBytes(true),
+                resumesAutomatically,
+                checkpoint.isEmpty() ? System.currentTimeMillis() : frozenMillis,
+                context.self(),
+                NodeRelease.CURRENT.number(),
+                seal,
+                checkpoint);
     }
 
     /** The files that the job has written and closed must outlive this node too. */

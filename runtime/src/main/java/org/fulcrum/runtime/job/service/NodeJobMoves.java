@@ -32,6 +32,7 @@ import org.fulcrum.runtime.job.caller.Pumps;
 import org.fulcrum.runtime.job.caller.ShutdownSignals;
 import org.fulcrum.runtime.job.move.Handover;
 import org.fulcrum.runtime.job.move.Handovers;
+import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobDestination;
 import org.fulcrum.runtime.job.move.JobHome;
@@ -46,6 +47,7 @@ import org.fulcrum.runtime.job.move.NodeDestination;
 import org.fulcrum.runtime.job.move.PartLauncher;
 import org.fulcrum.runtime.job.move.StoreDestination;
 import org.fulcrum.runtime.job.network.PartNetworks;
+import org.fulcrum.runtime.job.protection.Guards;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -76,10 +78,11 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     private final Function<JobHome, JobContext> contextOf;
     private final MoveRecords records;
     private final Pumps pumps;
+    private final Guards guards;
     private final PartNetworks networks;
     private final Map<ProcessId, String> jobsByStub = new ConcurrentHashMap<>();
     private final Map<String, ReturnState> returns = new ConcurrentHashMap<>();
-    private final Set<String> ordered = ConcurrentHashMap.newKeySet();
+    private final JobTurns turns = new JobTurns();
     private volatile Optional<Started> started = Optional.empty();
 
     private record Started(
@@ -105,6 +108,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         Path directory = settings.programDirectory();
         Agent.Programs programs = Agent.Programs.unpack(directory);
         pumps = new Pumps(settings.runDirectory());
+        guards = new Guards(settings.runDirectory());
         networks = new PartNetworks(
                 settings.nodeName(),
                 settings.streamAddress(),
@@ -121,6 +125,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                 deputies,
                 programs,
                 pumps,
+                guards,
                 networks,
                 () -> started.orElseThrow().routes(),
                 estimate,
@@ -165,6 +170,11 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     @Override
     public JobStorage storage() {
         return started.orElseThrow().storage();
+    }
+
+    @Override
+    public JobCheckpoints checkpoints() {
+        return new NodeCheckpoints(context(), handovers(), records, turns);
     }
 
     @Override
@@ -220,7 +230,11 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         boolean hasLeft = records.lastOf(job.id())
                 .filter(last -> !last.state().runs() || last.job().epoch() != job.epoch())
                 .isPresent();
-        if (hasLeft || handovers().ofJob(job.id()).isPresent()) {
+        if (hasLeft
+                || handovers()
+                        .ofJob(job.id())
+                        .filter(open -> !open.record().peer().equals(Job.CHECKPOINT))
+                        .isPresent()) {
             return Optional.of(moving(job));
         }
         return hasEnded(job)
@@ -272,7 +286,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) throws OperatorException {
-        if (!ordered.add(job.id())) {
+        if (!turns.beginMove(job.id())) {
             return new MoveResult.Refused(List.of(moving(job)));
         }
         try {
@@ -284,7 +298,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                     ? new MoveResult.Ended()
                     : result;
         } finally {
-            ordered.remove(job.id());
+            turns.endMove(job.id());
         }
     }
 
@@ -322,14 +336,15 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public <T> Optional<T> beforeFreeze(Job job, Supplier<T> action) {
-        return ordered.contains(job.id())
+        return turns.isMoving(job.id())
                 ? context().activities().of(job.firstPid()).flatMap(move -> move.beforePause(action))
                 : Optional.empty();
     }
 
     @Override
     public List<OpenMove> openMoves() {
-        return open().filter(handover -> handover.copy().exists())
+        return open().filter(handover ->
+                        handover.copy().exists() && !handover.record().peer().equals(Job.CHECKPOINT))
                 .map(handover ->
                         new OpenMove(handover.record().job(), handover.record().peer(), handover.doubt()))
                 .toList();
@@ -392,6 +407,9 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     @Override
     public boolean owns(int pid) {
         return networks.owns(pid)
+                || guards.all().stream()
+                        .anyMatch(record ->
+                                record.guard().pid() == pid && record.guard().exists())
                 || pumps.find(pump -> pump.process().pid() == pid).stream()
                         .anyMatch(pump -> pump.process().exists())
                 || (open().findAny().isPresent() || !jobsByStub.isEmpty())

@@ -87,6 +87,12 @@ record StubRequests(JobContext context, Handovers handovers, MoveRecords records
             MoveRecord arrival = last.orElseThrow();
             // The copy of a job that has just left ends too.
             if (!arrival.firstProcess().exists() && records.lastOf(jobId).equals(last)) {
+                if (arrival.job().isProtected()
+                        && records.waitStatus(arrival).isEmpty()
+                        && context.home().endOf(jobId).isEmpty()) {
+                    link.send(new JobMessage.Elsewhere("")); // the job restarts
+                    return;
+                }
                 context.pumps().flush(jobId, () -> FileCalls.events(socket) == 0);
                 reportEnd(link, arrival);
                 return;

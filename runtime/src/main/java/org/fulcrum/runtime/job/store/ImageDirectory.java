@@ -18,7 +18,6 @@ import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.security.SealKeys;
 
 /**
@@ -45,34 +44,59 @@ public final class ImageDirectory {
         this.path = path;
     }
 
+    /** Returns the absolute path of the directory. */
+    public String path() {
+        return path;
+    }
+
+    static String imageName(long number) {
+        return number == 0 ? IMAGE : IMAGE + "." + number;
+    }
+
     private String pathOf(String name) {
         return path + "/" + name;
     }
 
     /** Creates the directory with the lease of a draft. */
     public void create() {
+        create(ImageLease.DRAFT);
+    }
+
+    /** Creates the directory with a lease. */
+    public void create(ImageLease lease) {
         agent.require("creating " + path, Nr.MKDIR, path, 0755);
-        writeFile(UNCONFIRMED, new byte[0]);
-        writeFile(ImageLease.DRAFT.fileName(), new byte[0]);
+        if (lease.equals(ImageLease.DRAFT)) {
+            writeFile(UNCONFIRMED, new byte[0]);
+        }
+        writeFile(lease.fileName(), new byte[0]);
     }
 
     /** Begins the image. Nothing else may use this object until the writer is closed. */
-    public SealedWriter write(BlockObserver observer) throws IOException {
-        return new SealedWriter(agent, pathOf(IMAGE), observer);
+    public SealedWriter write(long number, BlockObserver observer) throws IOException {
+        return new SealedWriter(agent, pathOf(imageName(number)), observer);
     }
 
     /** Opens the image. Nothing else may use this object until the reader is closed. */
     public SealedReader read(StoredJob label, BlockObserver observer) throws IOException {
-        return new SealedReader(agent, pathOf(IMAGE), label.seal(), observer);
+        return new SealedReader(agent, pathOf(imageName(label.imageNumber())), label.seal(), observer);
     }
 
     /** Writes or replaces the label, and waits until it and the directory are on the disk. */
     public void writeLabel(StoredJob label, SealKeys.Key key) {
+        writeLabel(label, key, () -> {});
+    }
+
+    /**
+     * Like {@link #writeLabel(StoredJob, SealKeys.Key)}. {@code check} runs when the draft of the label exists, and may
+     * throw.
+     */
+    public void writeLabel(StoredJob label, SealKeys.Key key, Runnable check) {
         String draft = LABEL + "." + Long.toHexString(new SecureRandom().nextLong());
         try {
             writeFile(draft, Labels.seal(label, FileCalls.name(path), key));
+            check.run();
             agent.require("writing " + pathOf(LABEL), Nr.RENAME, pathOf(draft), pathOf(LABEL));
-        } catch (KernelException e) {
+        } catch (RuntimeException e) {
             agent.call(Nr.UNLINK, pathOf(draft));
             throw e;
         }
@@ -80,7 +104,7 @@ public final class ImageDirectory {
         sync(FileCalls.parent(path));
     }
 
-    private void writeFile(String name, byte[] bytes) {
+    void writeFile(String name, byte[] bytes) {
         String action = "writing " + pathOf(name);
         int fd = agent.require(action, Nr.OPEN, pathOf(name), O_WRONLY | O_CREAT | O_EXCL, 0644);
         try {
@@ -107,7 +131,7 @@ public final class ImageDirectory {
     }
 
     /** The status makes NFS drop an old listing. */
-    private List<String> names() {
+    List<String> names() {
         return FileStatus.fromServer(agent, path).stream()
                 .flatMap(_ -> agent.list(path, MAX_ENTRIES).stream())
                 .map(FileCalls::name)
@@ -166,8 +190,11 @@ public final class ImageDirectory {
         }
         // Each of the two nodes removes its own files first, so at least one of them sees that all are gone.
         List<String> names = names();
-        if (lease().filter(last -> last.stage() == ImageLease.Stage.RESUMED).isPresent()
+        if (lease().filter(last ->
+                                last.stage() == ImageLease.Stage.RESUMED || last.stage() == ImageLease.Stage.WITHDRAWN)
+                        .isPresent()
                 && !names.contains(IMAGE)
+                && !names.contains(LABEL)
                 && !names.contains(UNCONFIRMED)) {
             remove();
         }
@@ -176,5 +203,10 @@ public final class ImageDirectory {
     /** Removes the directory with all its files. */
     public void remove() {
         agent.removeTree(path);
+    }
+
+    /** Returns the files that only a protected job has. */
+    public CheckpointFiles checkpointFiles() {
+        return new CheckpointFiles(agent, this);
     }
 }

@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -49,14 +51,37 @@ public final class JobStore {
 
     private final Path directory;
     private final SealKeys.Source keys;
+    private final Rules rules;
 
     /** A thread that waits for a file server cannot be ended, so the number of these threads is limited. */
     private final Semaphore readers = new Semaphore(MAX_READERS);
 
-    /** Prepares the use of a directory. Does not access it. */
+    /**
+     * The settings for protected jobs.
+     *
+     * @param lease {@code checkpoint.lease}: a job ends if its lease is not renewed for this time
+     * @param copyLimitBytes {@code checkpoint.copy.limit}: max size of the old file contents in one undo log
+     */
+    public record Rules(Duration lease, long copyLimitBytes) {
+        /** The defaults of both keys. */
+        public static final Rules DEFAULT = new Rules(Duration.ofMinutes(2), 1L << 30);
+    }
+
+    /** Prepares the use of a directory with the default rules. Does not access it. */
     public JobStore(Path directory, SealKeys.Source keys) {
+        this(directory, keys, Rules.DEFAULT);
+    }
+
+    /** Prepares the use of a directory. Does not access it. */
+    public JobStore(Path directory, SealKeys.Source keys, Rules rules) {
         this.directory = directory;
         this.keys = keys;
+        this.rules = rules;
+    }
+
+    /** Returns the settings for protected jobs. */
+    public Rules rules() {
+        return rules;
     }
 
     /** Returns the path of the checkpoint directory. */
@@ -186,5 +211,22 @@ public final class JobStore {
             throw new IOException("its label cannot be read: " + Errno.name((int) -got));
         }
         return head(bytes, (int) got);
+    }
+
+    /**
+     * Returns the directories with rolled-back files that are older than a time, each with its owner. Waits at most 10
+     * s.
+     */
+    public Map<String, JobUser> rolledBackBefore(long millis) throws IOException {
+        return withTimeout(() -> {
+            Map<String, JobUser> old = new HashMap<>();
+            for (String name : namesIn(directory, MAX_ENTRIES, CheckpointFiles.ROLLED_BACK + "j-")) {
+                FileStatus.of(RUNTIME, directory + "/" + name)
+                        .filter(status -> TimeUnit.NANOSECONDS.toMillis(status.changedNanos()) < millis)
+                        .ifPresent(status ->
+                                old.put(directory + "/" + name, new JobUser(status.uid(), status.gid(), List.of())));
+            }
+            return old;
+        });
     }
 }

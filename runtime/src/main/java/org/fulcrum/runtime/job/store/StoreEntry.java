@@ -39,7 +39,7 @@ public record StoreEntry(
 
     /** Returns whether the entry stands for a job that no node is known to have. */
     public boolean isJob() {
-        return lease().filter(lease -> lease.stage() != ImageLease.Stage.DRAFT)
+        return lease().filter(lease -> lease.stage() != ImageLease.Stage.DRAFT && !lease.isOfGuard())
                 .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED || files.contains(ImageDirectory.LABEL))
                 .isPresent();
     }
@@ -47,5 +47,17 @@ public record StoreEntry(
     /** Returns whether the old home has not finished its work here. */
     public boolean isUnconfirmed() {
         return files.contains(ImageDirectory.UNCONFIRMED) || lease().isEmpty();
+    }
+
+    /** Returns whether the entry is the usable checkpoint of a job that ran when its lease was last renewed. */
+    public boolean isCheckpoint() {
+        return label.isPresent()
+                && lease().filter(lease -> lease.stage() == ImageLease.Stage.GUARDED)
+                        .isPresent();
+    }
+
+    /** Returns whether a home of the job has reported that it was switched off. */
+    public boolean hasNodeOff(long epoch) {
+        return files.contains("off." + epoch);
     }
 }

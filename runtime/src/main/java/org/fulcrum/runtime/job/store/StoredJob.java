@@ -16,6 +16,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param resumesAutomatically whether the job continues as soon as a node has room
  * @param node the last home
  * @param release the release that has written the image; only for people
+ * @param checkpoint one element if the job may have run since the image was written
  */
 public record StoredJob(
         @Numbered(1) Job job,
@@ -29,7 +30,48 @@ public record StoredJob(
         @Numbered(9) long storedMillis,
         @Numbered(10) String node,
         @Numbered(value = 11, optional = true) String release,
-        @Numbered(12) Seal seal) {
+        @Numbered(12) Seal seal,
+        @Numbered(13) List<Checkpoint> checkpoint) {
+    /**
+     * What a restart from the image must know.
+     *
+     * @param image the number of the image's file; 0 for the image of a hibernation
+     * @param firstLog the number of the first undo log that belongs to the image
+     * @param leaseMillis the time after which the keeper ends the job, if the lease is not renewed
+     * @param restarts how often the job has restarted from this image
+     */
+    public record Checkpoint(
+            @Numbered(1) long image,
+            @Numbered(2) long firstLog,
+            @Numbered(3) long leaseMillis,
+            @Numbered(4) int restarts) {
+        /** A job that crashes its nodes must not visit all of them. */
+        public static final int MAX_RESTARTS = 3;
+    }
+
+    /** Returns the number of the image's file. */
+    public long imageNumber() {
+        return checkpoint.stream().mapToLong(Checkpoint::image).sum();
+    }
+
+    /** Returns the label of the same image for a protected job that is about to continue on a node. */
+    public StoredJob continuedAs(Job next, String home, Checkpoint facts) {
+        return new StoredJob(
+                next,
+                user,
+                accountGroups,
+                terms,
+                processor,
+                withheld,
+                memoryBytes,
+                facts.restarts() < Checkpoint.MAX_RESTARTS,
+                storedMillis,
+                home,
+                release,
+                seal,
+                List.of(facts));
+    }
+
     /** The {@link ProcessTerms} of the job. */
     public record Terms(
             @Numbered(1) ProcessTerms.Kind kind,

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -43,6 +44,8 @@ public final class Agent implements SystemCalls, AutoCloseable {
     private static final int ORDER_PUMP = -4;
     private static final int ORDER_HOLD = -5;
     private static final int ORDER_EXECUTE = -6;
+    private static final int ORDER_FILTER = -7;
+    private static final int ORDER_GUARD = -8;
 
     /** Timeout for one call. A file server may not answer, and the job may be frozen meanwhile. */
     private static final long TIMEOUT_SECONDS = 60;
@@ -211,9 +214,29 @@ public final class Agent implements SystemCalls, AutoCloseable {
      * Lets the agent outlive the runtime. From now on, it only reaps its children.
      *
      * @param statusFile descriptor of the runtime; the file receives the status of process {@code firstPid}
+     * @param deadlineFile for a protected job, a descriptor of the runtime for the state of its guard
      */
-    public void keep(int firstPid, int statusFile) {
-        require("starting the keeper", ORDER_KEEP, firstPid, give(statusFile));
+    public void keep(int firstPid, int statusFile, OptionalInt deadlineFile) {
+        require(
+                "starting the keeper",
+                ORDER_KEEP,
+                firstPid,
+                give(statusFile),
+                deadlineFile.isPresent() ? give(deadlineFile.getAsInt()) : -1);
+        close();
+    }
+
+    /**
+     * Makes the calls of the agent and its descendants that change files wait for a guard. Returns the agent's
+     * listener.
+     */
+    public int installFilter() {
+        return require("installing the filter of a protected job", ORDER_FILTER);
+    }
+
+    /** Lets the agent outlive the runtime as a guard. native-btl/guard/guard.h explains the words. */
+    public void guard(List<String> words) {
+        require("starting a guard", ORDER_GUARD, String.join("\0", words), words.size());
         close();
     }
 

@@ -74,6 +74,10 @@ public final class Preflight {
             return new Findings(List.of(), 0);
         }
         checkState(pid, reasons);
+        if (!reasons.isEmpty() && GuardedProcesses.hasOnlyFilterOfKeeper(pid)) {
+            reasons.removeIf(reason -> Finding.OWN_FILTER.causes(reason)
+                    || Finding.TRACED.causes(reason) && GuardedProcesses.isTracedByGuard(pid));
+        }
         checkTimers(pid, reasons);
         return new Findings(reasons, anonymousBytes(pid));
     }
@@ -123,7 +127,10 @@ public final class Preflight {
                     Finding.TRACED.blocker("process " + pid + " is traced by process " + tracer + "; end the tracing"));
         }
         if (ProcFs.status(pid, "Seccomp").orElse("0").equals("2")) {
-            reasons.add(Finding.OWN_FILTER.blocker("process " + pid + " has its own seccomp filter"));
+            reasons.add(Finding.OWN_FILTER.blocker("process " + pid
+                    + (GuardedProcesses.hasOnlyFilterOfKeeper(pid)
+                            ? " belongs to a protected job, which moves only as a whole; use `fulcrum migrate --job`"
+                            : " has its own seccomp filter")));
         }
     }
 

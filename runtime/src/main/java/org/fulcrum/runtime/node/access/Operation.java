@@ -99,6 +99,7 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                 on(Action.DRAIN_PLAN, node, "--jobs");
             case JobRequest.Hibernate r ->
                 on(Action.HIBERNATE, node, r.pid(), "job " + r.job() + flag(r.nohup(), "nohup"));
+            case JobRequest.Checkpoint r -> on(Action.HIBERNATE, node, r.pid(), "checkpoint of job " + r.job());
             case JobRequest.Resume r ->
                 on(Action.RESUME, node, "job " + r.job() + " on " + r.to() + flag(r.acceptsChangedFiles(), "force"));
             case JobRequest.CancelResume r -> on(Action.CANCEL, node, "job " + r.job());

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.node.cli.cluster.SitesVerb;
 import org.fulcrum.runtime.node.cli.cluster.StatusVerb;
 import org.fulcrum.runtime.node.cli.cluster.TopVerb;
 import org.fulcrum.runtime.node.cli.cluster.UndrainVerb;
+import org.fulcrum.runtime.node.cli.job.CheckpointVerb;
 import org.fulcrum.runtime.node.cli.job.HibernateVerb;
 import org.fulcrum.runtime.node.cli.job.JobsVerb;
 import org.fulcrum.runtime.node.cli.job.KillVerb;
@@ -108,6 +109,7 @@ public final class CommandTree {
                 () -> new CommandLine(new KillVerb())
                         .setUnmatchedOptionsArePositionalParams(true)
                         .setPosixClusteredShortOptionsAllowed(false));
+        verbs.put("checkpoint", CheckpointVerb::new);
         verbs.put("hibernate", () -> new HibernateVerb(ownsProcess));
         verbs.put("resume", () -> new ResumeVerb(ownsProcess));
         verbs.put("resolve", ResolveVerb::new);

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeature;
@@ -27,9 +29,11 @@ import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.input.Durations;
 import org.fulcrum.runtime.input.InvalidLineException;
+import org.fulcrum.runtime.input.Sizes;
 import org.fulcrum.runtime.input.file.ConfigKeys;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
+import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OutageTimeouts;
@@ -123,6 +127,7 @@ public final class ConfigFile {
                         .equals("site"),
                 checkpointDirectory(),
                 entries.path("checkpoint.key"),
+                new JobStore.Rules(seconds("checkpoint.lease", JobStore.Rules.DEFAULT.lease()), copyLimit()),
                 slurmRules(),
                 new NodeConfig.RebootRules(
                         value("reboot.command", "").strip(),
@@ -150,6 +155,16 @@ public final class ConfigFile {
                                 .split("[,\\s]+"))
                         .filter(name -> !name.isEmpty())
                         .collect(Collectors.toSet()));
+    }
+
+    private long copyLimit() throws InvalidFileException {
+        String text = value("checkpoint.copy.limit", JobStore.Rules.DEFAULT.copyLimitBytes() + "B");
+        Matcher size = Pattern.compile("([0-9]{1,12}) ?([A-Za-z]+)").matcher(text);
+        OptionalDouble unit = size.matches() ? Sizes.bytesPer(size.group(2)) : OptionalDouble.empty();
+        if (unit.isEmpty()) {
+            throw entries.wrong("checkpoint.copy.limit", text, "a size with its unit, such as 1GiB");
+        }
+        return (long) (Long.parseLong(size.group(1)) * unit.getAsDouble());
     }
 
     private Optional<Path> checkpointDirectory() throws InvalidFileException {

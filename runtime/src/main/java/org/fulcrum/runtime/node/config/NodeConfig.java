@@ -66,6 +66,7 @@ import org.fulcrum.runtime.slurm.SlurmRules;
  *     automatically; default: no
  * @param checkpointDirectory {@code checkpoint.directory}: directory on shared storage for stored jobs; default: none
  * @param checkpointKey {@code checkpoint.key}: the key that seals stored jobs; default: the cluster key
+ * @param checkpointRules {@code checkpoint.lease} and {@code checkpoint.copy.limit}
  * @param slurm {@code slurm.follow}, {@code slurm.movable} and {@code slurm.total.time}
  * @param reboot {@code reboot.command}, {@code reboot.check} and {@code reboot.timeout}
  */
@@ -96,6 +97,7 @@ public record NodeConfig(
         boolean slurmJobsMaySpread,
         Optional<Path> checkpointDirectory,
         Optional<Path> checkpointKey,
+        JobStore.Rules checkpointRules,
         SlurmRules slurm,
         RebootRules reboot) {
     /**
@@ -157,7 +159,7 @@ public record NodeConfig(
                     throw new IOException(
                             "without a cluster key, stored jobs need checkpoint.key: a file of `fulcrum key new --key FILE`, the same on all nodes");
                 });
-        return checkpointDirectory.map(directory -> new JobStore(directory, keys));
+        return checkpointDirectory.map(directory -> new JobStore(directory, keys, checkpointRules));
     }
 
     /** Returns the settings that the control plane needs. */

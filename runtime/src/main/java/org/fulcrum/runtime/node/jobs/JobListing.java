@@ -34,7 +34,8 @@ record JobListing(
         JobMoves moves,
         Supplier<List<ProcessStatus>> managed,
         Function<String, AwayUsage> usageAway,
-        Function<Job, Optional<String>> waits) {
+        Function<Job, Optional<String>> waits,
+        ProtectedJobs protection) {
     /** Returns the jobs that a reader may see: the job with this id, or all jobs if the id is empty. */
     List<JobRow> rows(String id, Visibility view) {
         // An arriving job gets its entry before its move ends. So the moves are read first.
@@ -95,12 +96,18 @@ record JobListing(
                 time(job.startedMillis()),
                 null,
                 null,
-                doubt.or(() -> waits.apply(job).map(text -> "it " + text)).orElse(""),
+                doubt.or(() -> waits.apply(job).map(text -> "it " + text))
+                        .or(() -> protection
+                                .problemOf(job)
+                                .filter(_ -> state.equals(JobRow.RUNNING))
+                                .map(text -> view.reader().seesArgumentsOf(job.uid()) ? text : "its checkpoints fail"))
+                        .orElse(""),
                 scratch(job),
                 slurm(job),
                 scratchReturn(job, view),
                 null,
-                JobRow.partsOf(job));
+                JobRow.partsOf(job),
+                protection.checkpointOf(job).orElse(null));
     }
 
     private JobRow closed(JobEntry entry, Visibility view) {
@@ -122,13 +129,16 @@ record JobListing(
                     null,
                     null,
                     entry.successor().equals(Job.STORAGE)
-                            ? "it was stored, but neither the checkpoint directory nor a node that answers has it now"
+                            ? job.isProtected()
+                                    ? "it has died on " + self + ", and restarts from its checkpoint"
+                                    : "it was stored, but neither the checkpoint directory nor a node that answers has it now"
                             : "its home " + entry.successor() + " does not answer",
                     List.of(),
                     slurm(job),
                     scratchReturn(job, view),
                     null,
-                    JobRow.partsOf(job));
+                    JobRow.partsOf(job),
+                    null);
         }
         Integer raw = entry.waitStatus();
         String detail = switch (entry.stage()) {
@@ -155,7 +165,8 @@ record JobListing(
                 slurm(job),
                 scratchReturn(job, view),
                 null,
-                JobRow.partsOf(job));
+                JobRow.partsOf(job),
+                null);
     }
 
     /** A name can reveal as much as an argument. */

@@ -116,7 +116,8 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return job;
     }
 
-    private Job movableJob(String id, int firstPid, Caller caller) throws OperatorException {
+    /** Returns a running job that the caller may stop and read. */
+    Job movableJob(String id, int firstPid, Caller caller) throws OperatorException {
         Job job = controlledJob(id, firstPid, caller);
         if (caller.role() != Role.ADMIN
                 && registry.members(job).stream().anyMatch(pid -> Privileges.exceedOwner(pid, job.uid()))) {

@@ -215,6 +215,13 @@ final class JobRegistry implements JobSource, AutoCloseable {
         boolean hasMoved = job.keeperPid() != 0;
         OptionalInt status = hasMoved && runningEntry(job).isPresent() ? keeperStatus(job, rebooted) : kernelStatus;
         boolean isLost = status.isEmpty() && (rebooted || hasMoved);
+        if (isLost
+                && job.isProtected()
+                && runningEntry(job).isPresent()
+                && moves.checkpoints().restarts(job)) {
+            left(job, Job.STORAGE);
+            return;
+        }
         synchronized (this) {
             Optional<JobEntry> entry = runningEntry(job);
             if (entry.isEmpty()) {

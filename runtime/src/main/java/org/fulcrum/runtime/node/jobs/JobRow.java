@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param scratchReturn the report of the first home; null if the job has no stub, or its files have returned
  * @param stored null unless the job is in the checkpoint directory
  * @param parts empty without a job network. A node reports a further part as a job, with only its own entry
+ * @param checkpoint null unless the job would restart after a crash of its home
  */
 public record JobRow(
         String id,
@@ -40,7 +41,8 @@ public record JobRow(
         @Nullable Slurm slurm,
         @Nullable ReturnState scratchReturn,
         @Nullable Stored stored,
-        List<PartRow> parts) {
+        List<PartRow> parts,
+        @Nullable Checkpoint checkpoint) {
     public static final String RUNNING = "running";
     public static final String MOVING = "moving";
     public static final String IN_DOUBT = "in-doubt";
@@ -61,6 +63,9 @@ public record JobRow(
     public JobRow {
         parts = Objects.requireNonNullElse(parts, List.of());
     }
+
+    /** The last usable checkpoint of a protected job. */
+    public record Checkpoint(String time, long bytes) {}
 
     /** One part of a job. {@code name} is its first node. */
     public record PartRow(String name, String id, String state, String home, int pid, List<Member> processes) {}
@@ -125,6 +130,7 @@ public record JobRow(
                 slurm,
                 report,
                 stored,
-                parts);
+                parts,
+                checkpoint);
     }
 }

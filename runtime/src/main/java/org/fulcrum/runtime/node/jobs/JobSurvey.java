@@ -23,6 +23,7 @@ public record JobSurvey(List<JobRow> rows, Set<String> answered, List<String> si
             .thenComparingLong(JobRow::epoch)
             .thenComparing(row -> !row.state().equals(JobRow.UNREACHABLE))
             .thenComparing(row -> row.stored() == null)
+            .thenComparing(row -> row.checkpoint() != null)
             .thenComparing(row -> row.state().equals(JobRow.IN_DOUBT));
 
     /** Returns the latest report of each job, the oldest job first. */

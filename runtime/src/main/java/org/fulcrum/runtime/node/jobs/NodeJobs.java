@@ -81,6 +81,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     private final SlurmJobs slurm;
     private final StoredJobs stored;
     private final StoreWatch storeWatch;
+    private final ProtectedJobs protection;
 
     /** Reads the stored jobs. */
     public NodeJobs(Parts parts, LiveConfig config) {
@@ -96,13 +97,16 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 parts.slurm.watch(),
                 config.current(),
                 () -> config.current().slurm());
+        protection = new ProtectedJobs(
+                registry, parts.moves, this::stored, () -> storeWatch().checkSoon());
         listing = new JobListing(
                 self,
                 registry,
                 parts.moves,
                 parts.engine::homeProcesses,
                 parts.slurm::usageAway,
-                job -> slurm.transportOf(job).waitOf(job).map(JobWait::text));
+                job -> slurm.transportOf(job).waitOf(job).map(JobWait::text),
+                protection);
         overview = new JobOverview(listing, slurm::transportOf);
         JobMover mover = new JobMover(
                 registry,
@@ -143,6 +147,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         parts.slurm.follow(reason -> drain.order(
                 new JobDrainOrder(false, Optional.empty(), parts.store.isPresent()), reason, SlurmWatch.SLURM));
         storeWatch.start();
+        protection.start();
         parts.reboots.start();
     }
 
@@ -168,6 +173,10 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     public StoreWatch storeWatch() {
         return storeWatch;
+    }
+
+    public ProtectedJobs protection() {
+        return protection;
     }
 
     public JobEvents events() {
@@ -257,6 +266,8 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 new ControlMessage.JobControlAnswer(id, parts.slurm.receiveLimits(caller.node(), r.json()));
             case JobRequest.Unmanaged _ -> json(id, drain.unmanaged(this::userName));
             case JobRequest.Hibernate r -> new ControlMessage.MoveEnded(id, orders.hibernate(r, caller));
+            case JobRequest.Checkpoint r ->
+                new ControlMessage.MoveEnded(id, protection.checkpoint(orders.movableJob(r.job(), r.pid(), caller)));
             case JobRequest.ListStored r -> json(id, stored.rows(r.job(), viewOf(caller)));
             case JobRequest.Resume r -> new ControlMessage.MoveEnded(id, stored.resume(r, caller));
             case JobRequest.CancelResume r -> json(id, stored.cancelResume(r.job(), caller));
@@ -438,6 +449,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     public void arrived(Job job) {
         registry.arrived(job);
         slurm.arrived(job);
+        protection.wake();
     }
 
     @Override
@@ -449,12 +461,14 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     public void pauseDrain() {
         drain.close();
         storeWatch.close();
+        protection.close();
     }
 
     @Override
     public void close() {
         drain.close();
         storeWatch.close();
+        protection.close();
         slurm.close();
         parts.reboots.close();
         registry.close();

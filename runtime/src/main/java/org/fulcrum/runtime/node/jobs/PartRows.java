@@ -56,7 +56,8 @@ public final class PartRows {
                 first.slurm(),
                 first.scratchReturn(),
                 first.stored(),
-                parts);
+                parts,
+                first.checkpoint());
     }
 
     private static String describe(JobRow.PartRow part, Map<String, JobRow> byId) {

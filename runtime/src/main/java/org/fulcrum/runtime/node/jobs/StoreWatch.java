@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -17,7 +18,9 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.core.residency.LeaseExpiry;
 import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.rules.Finding;
@@ -28,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that lists the checkpoint directory. Each node finishes its own interrupted work there. The node with the
- * first name also resumes the jobs that wait for room, reports old jobs, and answers consoles. Thread-safe.
+ * first name also resumes the jobs that wait for room, restarts protected jobs, reports old jobs, and answers consoles.
+ * Thread-safe.
  */
 public final class StoreWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
@@ -43,6 +47,12 @@ public final class StoreWatch implements AutoCloseable {
 
     private static final int MAX_IN_FLIGHT = 8;
 
+    /** Time between two searches for old rolled-back files. */
+    private static final Duration SWEEP = Duration.ofHours(1);
+
+    /** A new protected job is stored for a moment. Its own node resumes it, unless that takes longer than this time. */
+    private static final Duration OWN_RESUME = Duration.ofSeconds(30);
+
     private final StoredJobs jobs;
 
     private final Supplier<List<JobTargets.Candidate>> openNodes;
@@ -51,6 +61,8 @@ public final class StoreWatch implements AutoCloseable {
     private final Map<String, Retry> retries = new ConcurrentHashMap<>();
     private final Set<String> resuming = ConcurrentHashMap.newKeySet();
     private final Set<String> reported = new HashSet<>();
+    private final LeaseExpiry leases = new LeaseExpiry();
+    private long sweptNanos = System.nanoTime() - SWEEP.toNanos();
     private volatile Listing latest = new Listing(Map.of(), System.nanoTime() - SLOW.toNanos());
     private volatile List<StoreEntry> forConsoles = List.of();
     private volatile boolean isWanted = true;
@@ -78,6 +90,11 @@ public final class StoreWatch implements AutoCloseable {
         isWanted = true;
         Listing listing = latest;
         return listing.millisByJob.containsKey(jobId) && System.nanoTime() - listing.atNanos < FRESH.toNanos();
+    }
+
+    /** Asks for a new listing soon. */
+    void checkSoon() {
+        isWanted = true;
     }
 
     /** Returns the stored jobs of the latest listing, if this node is the first one. Does not wait. */
@@ -123,6 +140,10 @@ public final class StoreWatch implements AutoCloseable {
 
     private void check(boolean isFirst) throws OperatorException, IOException {
         List<StoreEntry> entries = jobs.entries("");
+        jobs.moves().checkpoints().settle(entries);
+        if (isFirst && expireLeases(entries)) {
+            entries = jobs.entries("");
+        }
         List<StoreEntry> stored = entries.stream()
                 .filter(StoreEntry::isJob)
                 .sorted(Comparator.comparingLong(StoredJobs::storedMillis))
@@ -144,15 +165,57 @@ public final class StoreWatch implements AutoCloseable {
                             entry.user().uid()));
             stored.stream().filter(this::isDue).forEach(this::startResume);
             jobs.slurm().tend(StoredJobs.slurmJobs(stored));
+            if (System.nanoTime() - sweptNanos >= SWEEP.toNanos()) {
+                sweptNanos = System.nanoTime();
+                jobs.moves().checkpoints().removeRolledBackFiles();
+            }
         }
         jobs.moves().storage().tidy(entries).stream().findFirst().ifPresent(this::report);
+    }
+
+    /** Returns whether a protected job has become a stored one. */
+    private boolean expireLeases(List<StoreEntry> entries) {
+        leases.retain(entries.stream().map(StoreEntry::name).collect(Collectors.toSet()));
+        boolean hasExpired = false;
+        for (StoreEntry entry : entries) {
+            Optional<StoredJob.Checkpoint> checkpoint =
+                    entry.label().flatMap(label -> label.checkpoint().stream().findFirst());
+            Optional<ImageLease> lease = entry.lease();
+            try {
+                if (checkpoint.isPresent()
+                        && lease.isPresent()
+                        && leases.hasEnded(
+                                entry.name(),
+                                lease.get(),
+                                Duration.ofMillis(checkpoint.get().leaseMillis()),
+                                System.nanoTime())
+                        && jobs.moves().checkpoints().expire(entry)) {
+                    hasExpired = true;
+                    LOG.warn(
+                            LogEvent.JOB_LEASE_ENDED,
+                            "the lease of job {} on {} has ended, restarting the job from its checkpoint",
+                            entry.jobId(),
+                            lease.get().node());
+                }
+            } catch (IOException | RuntimeException e) {
+                report("job " + entry.jobId() + ": "
+                        + Failures.describe(e)); // one user's directory must not stop the others
+            }
+        }
+        return hasExpired;
+    }
+
+    private static boolean isStarting(StoredJob label) {
+        return label.job().isProtected()
+                && label.job().epoch() == 1
+                && System.currentTimeMillis() - label.storedMillis() < OWN_RESUME.toMillis();
     }
 
     private boolean isDue(StoreEntry entry) {
         Retry retry = retries.get(entry.jobId());
         return entry.label()
                         .filter(label ->
-                                label.resumesAutomatically() && !label.job().isOfSlurm())
+                                label.resumesAutomatically() && !label.job().isOfSlurm() && !isStarting(label))
                         .isPresent()
                 && entry.lease()
                         .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)

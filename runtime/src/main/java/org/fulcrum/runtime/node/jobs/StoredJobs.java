@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
@@ -38,6 +39,8 @@ import org.fulcrum.runtime.node.slurm.AwayUsage;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SealKeys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lists the jobs in the checkpoint directory, and carries out orders for them after checking the rights. Thread-safe.
@@ -58,6 +61,7 @@ record StoredJobs(
     private static final Set<Integer> ENDING_SIGNALS = Set.of(SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGTERM);
 
     private static final int MAX_PROBLEMS = 20;
+    private static final Logger LOG = LoggerFactory.getLogger(StoredJobs.class);
 
     /** Returns the entries of one job, or all entries if the id is empty. */
     List<StoreEntry> entries(String id) throws OperatorException {
@@ -69,7 +73,43 @@ record StoredJobs(
     }
 
     List<JobRow> rows(String id, Visibility view) throws OperatorException {
-        return rowsOf(entries(id).stream().filter(StoreEntry::isJob).toList(), view);
+        List<StoreEntry> entries = entries(id);
+        return Stream.concat(
+                        rowsOf(entries.stream().filter(StoreEntry::isJob).toList(), view).stream(),
+                        entries.stream()
+                                .filter(StoreEntry::isCheckpoint)
+                                .map(entry -> rowOfCheckpoint(entry, view))
+                                .filter(row -> view.seesProgramsOf(row.uid())))
+                .toList();
+    }
+
+    /** This row counts only if the job's home does not answer. */
+    private static JobRow rowOfCheckpoint(StoreEntry entry, Visibility view) {
+        StoredJob label = entry.label().orElseThrow();
+        Job job = label.job();
+        String home = entry.lease().orElseThrow().node();
+        return new JobRow(
+                job.id(),
+                JobListing.name(job, view),
+                JobRow.UNREACHABLE,
+                home,
+                job.user(),
+                job.uid(),
+                view.command(job.uid(), job.command()),
+                job.epoch(),
+                0,
+                List.of(),
+                JobListing.time(job.startedMillis()),
+                null,
+                null,
+                "its home " + home + " does not answer; the job restarts if its lease ends",
+                List.of(),
+                null,
+                null,
+                null,
+                List.of(),
+                new JobRow.Checkpoint(
+                        JobListing.time(label.storedMillis()), label.seal().fileBytes()));
     }
 
     List<JobRow> rowsOf(List<StoreEntry> jobs, Visibility view) {
@@ -112,7 +152,12 @@ record StoredJobs(
         } else {
             detail = !image.resumingOn().isEmpty()
                     ? "it is resuming on " + image.resumingOn()
-                    : job.isOfSlurm() ? waits.apply(job) : "";
+                    : job.isOfSlurm()
+                            ? waits.apply(job)
+                            : hasRestartedTooOften(entry)
+                                    ? "it has restarted " + StoredJob.Checkpoint.MAX_RESTARTS
+                                            + " times from the same checkpoint, and waits for `fulcrum resume`"
+                                    : "";
         }
         return new JobRow(
                 job.id(),
@@ -133,7 +178,14 @@ record StoredJobs(
                 job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), AwayUsage.NONE) : null,
                 null,
                 image,
-                JobRow.partsOf(job));
+                JobRow.partsOf(job),
+                null);
+    }
+
+    private static boolean hasRestartedTooOften(StoreEntry entry) {
+        return entry.label()
+                .filter(label -> !label.checkpoint().isEmpty() && !label.resumesAutomatically())
+                .isPresent();
     }
 
     static long storedMillis(StoreEntry entry) {
@@ -183,6 +235,19 @@ record StoredJobs(
             throw new OperatorException("unknown-node", request.to() + " is no node of this site; see `fulcrum nodes`");
         }
         return ask(request.to(), request, caller);
+    }
+
+    /** Resumes a new protected job without an event. After a failure, the job waits for room like any stored job. */
+    void resumeNewJob(String id) {
+        try {
+            MoveResult result = moves.storage()
+                    .resume(
+                            controlledEntry(id, Caller.runtimeOf(self)),
+                            new JobStorage.ResumeOptions(true, false, MoveCause.PLACEMENT));
+            LOG.debug("the new protected job {} {}", id, result.describe());
+        } catch (OperatorException e) {
+            LOG.debug("the new protected job {} stays stored", id, e);
+        }
     }
 
     /** Resumes a job that Slurm has started on this node. */

@@ -61,6 +61,12 @@ record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, Mov
         return answer;
     }
 
+    JsonObject checkpoint() throws OperatorException, IOException {
+        JobRow job = site.knownJob(name.id());
+        FoundJob.requireLiving(job);
+        return await(job, site.order(job.home(), new JobRequest.Checkpoint(job.id(), job.pid())));
+    }
+
     JsonObject resume() throws OperatorException, IOException {
         FoundJob job = name.find();
         return await(job.first(), job.resume(orders(job), Destination.parse(fields.text("to")), fields.flag("force")));

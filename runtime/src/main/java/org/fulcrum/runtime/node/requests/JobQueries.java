@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.jobs.JobRow;
@@ -22,6 +23,9 @@ import org.fulcrum.runtime.node.requeue.SlurmJobs;
  * @param callerPid the process that has sent the request
  */
 record JobQueries(SiteJobAccess site, JobArgument name, RequestFields fields, int callerPid) {
+    /** The readers in C have room for 1,024 bytes. */
+    private static final int MAX_DETAIL_CHARS = 250;
+
     JsonObject list() throws OperatorException {
         JobSurvey survey = fields.optionalText("job").isPresent() ? site.find(Job.wholeId(name.id())) : site.survey();
         JsonObject answer = LocalReplies.ok(
@@ -69,6 +73,9 @@ record JobQueries(SiteJobAccess site, JobArgument name, RequestFields fields, in
             } else if (job.home().equals(site.member().self())
                     && !job.processes().isEmpty()) {
                 answer.addProperty("pid", job.pid());
+                if (!job.detail().isEmpty()) {
+                    answer.addProperty("detail", PlainText.shortened(job.detail(), MAX_DETAIL_CHARS));
+                }
             } else if (!job.state().equals(JobRow.UNREACHABLE)) {
                 answer.addProperty("moving", true);
             }

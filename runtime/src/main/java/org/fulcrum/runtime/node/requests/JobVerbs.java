@@ -35,6 +35,7 @@ record JobVerbs(
             case "job-explain" -> orders.explain();
             case "job-migrate" -> orders.migrate();
             case "job-hibernate" -> orders.hibernate();
+            case "job-checkpoint" -> orders.checkpoint();
             case "job-resume" -> orders.resume();
             case "job-kill" -> orders.kill();
             case "cancel" -> new MoveCancellation(site, name, reply.operator()).cancel();

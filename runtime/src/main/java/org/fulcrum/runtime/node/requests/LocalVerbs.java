@@ -15,6 +15,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.process.ManagedMarker;
@@ -143,6 +144,7 @@ public final class LocalVerbs implements VerbHandler {
             throws OperatorException {
         ProcessTerms.Change terms = new ProcessTerms.Change(
                 Optional.empty(), optionalBoolean(fields, "auto"), optionalBoolean(fields, "others"));
+        Optional<Protection> protection = ProtectionRequest.of(fields);
         JsonObject answer = adopt(operator, pid, terms);
         JsonArray environment = new JsonArray();
         if (here.isBest() && member.nodeParts().isPresent()) {
@@ -180,7 +182,10 @@ public final class LocalVerbs implements VerbHandler {
         }
         answer.add("environment", environment);
         boolean best = fields.flag("best");
-        if (!here.isBest()) {
+        if (protection.isPresent()) {
+            member.nodeParts().orElseThrow().jobs().protection().protect(pid, protection.get());
+            answer.addProperty("protects", true);
+        } else if (!here.isBest()) {
             member.nodeParts()
                     .filter(local -> !local.jobs().areLeaving())
                     .ifPresent(local -> local.placement().launched(new ProcessKey(member.self(), pid), best));

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -130,7 +131,7 @@ final class HibernatedProgram implements AutoCloseable {
         stored.create();
         try (JobExaminer examiner = new JobExaminer(node, job, anyLimits, false, FileTarget.unknown(List.of()));
                 Examination found = examiner.examine(pids, false, true);
-                SealedWriter writer = stored.write(_ -> {})) {
+                SealedWriter writer = stored.write(0, _ -> {})) {
             assertTrue(
                     Verdict.of(found.reasons(), 0, 0).possible(),
                     () -> found.reasons().toString());
@@ -148,7 +149,8 @@ final class HibernatedProgram implements AutoCloseable {
                     0,
                     "",
                     "",
-                    writer.finish());
+                    writer.finish(),
+                    List.of());
         } finally {
             members.forEach(FrozenMember::leaveWaiting);
             members.forEach(member -> member.id().signal(SIGKILL));
@@ -179,7 +181,7 @@ final class HibernatedProgram implements AutoCloseable {
                         JobParticipant.NONE);
                 DescriptorPool pool = new DescriptorPool()) {
             built = builder.build(new Converted(reader, format), Staging.NONE, new JobBuilder.Observer() {});
-            builder.keep(pool.add(agent.open("/dev/null", O_WRONLY)));
+            builder.keep(pool.add(agent.open("/dev/null", O_WRONLY)), OptionalInt.empty());
         }
         try {
             copy.setLocks(built.locks(), true);

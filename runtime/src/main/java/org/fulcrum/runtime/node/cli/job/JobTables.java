@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.cli.job;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,7 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.cli.table.Column;
+import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.jobs.JobJson;
@@ -70,12 +72,22 @@ final class JobTables {
 
     /** Returns the lines below the table of jobs. */
     static List<String> notes(List<JsonObject> jobs) {
+        Instant now = Instant.now();
         List<String> notes = new ArrayList<>();
         for (JsonObject job : jobs) {
             String id = Tables.text(job, "id");
             boolean hasEnded = Tables.text(job, "state").equals(JobRow.ENDED);
             if (!hasEnded && !Tables.text(job, "detail").isEmpty()) {
                 notes.add(id + ": " + Tables.text(job, "detail"));
+            }
+            if (job.get("checkpoint") instanceof JsonObject checkpoint) {
+                notes.add(id + ": its last checkpoint is "
+                        + Amount.age(Math.max(
+                                0,
+                                now.toEpochMilli()
+                                        - Instant.parse(Tables.text(checkpoint, "time"))
+                                                .toEpochMilli()))
+                        + " old");
             }
             Optional.of(job)
                     .filter(JobTables::isOfSlurm)

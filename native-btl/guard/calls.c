@@ -1,0 +1,316 @@
+#define _GNU_SOURCE
+#include "calls.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/audit.h>
+#include <linux/openat2.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "changes.h"
+#include "filter.h"
+#include "guard.h"
+#include "processes.h"
+#include "tracer.h"
+#include "undo_log.h"
+
+enum { PAGE_BYTES = 4096, MAX_VECTORS = 1024 };
+
+static const struct seccomp_notif *call;
+static struct target first, second;
+
+/* Reads up to the first page that the caller lacks. Returns the number of bytes. */
+static size_t read_memory(uint64_t address, void *to, size_t bytes)
+{
+	size_t near = PAGE_BYTES - address % PAGE_BYTES < bytes ? PAGE_BYTES - address % PAGE_BYTES : bytes;
+	struct iovec parts[] = {{(void *)address, near}, {(void *)(address + near), bytes - near}};
+	ssize_t got;
+	int error;
+
+	tracer_use_rights(true);
+	got = process_vm_readv((pid_t)call->pid, &(struct iovec){to, bytes}, 1, parts, 2, 0);
+	error = errno;
+	tracer_use_rights(false);
+	/* The pid of a caller that was killed may belong to another process by now. */
+	if (ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_ID_VALID, &call->id) != 0)
+		return 0;
+	if (got < 0 && error != EFAULT && error != ESRCH)
+		undo_log_give_up("the calls of process %u cannot be read: %s", call->pid, strerror(error));
+	return got < 0 ? 0 : (size_t)got;
+}
+
+static struct target *of_descriptor(pid_t tid, int fd)
+{
+	char link[32];
+
+	snprintf(link, sizeof(link), fd == AT_FDCWD ? "cwd" : "fd/%d", fd);
+	target_of_link(&first, tid, link);
+	return &first;
+}
+
+/* `flags` are those of the calls that end with "at". */
+static struct target *of_path(struct target *target, uint64_t directory, uint64_t address, uint64_t flags)
+{
+	char path[PATH_MAX];
+	size_t bytes = read_memory(address, path, sizeof(path));
+
+	target->state = TARGET_IGNORED;
+	if (memchr(path, '\0', bytes) != NULL && (*path != '\0' || (flags & AT_EMPTY_PATH) != 0))
+		target_of_path(target, (pid_t)call->pid, (int)directory, path, (flags & AT_SYMLINK_NOFOLLOW) == 0);
+	return target;
+}
+
+static struct target *name_at(struct target *target, uint64_t directory, uint64_t address)
+{
+	return of_path(target, directory, address, AT_SYMLINK_NOFOLLOW);
+}
+
+static void prepare_open(uint64_t directory, uint64_t address, uint64_t flags)
+{
+	bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL), writes = (flags & O_ACCMODE) != O_RDONLY;
+
+	if ((flags & O_PATH) != 0 || (flags & O_TMPFILE) == O_TMPFILE || (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0)
+		return;
+	first.is_pipe = false;
+	of_path(&first, directory, address, is_exclusive || (flags & O_NOFOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0);
+	tracer_note_open((pid_t)call->pid, first.is_pipe);
+	if ((flags & O_CREAT) != 0)
+		before_creation(&first, false);
+	/* The log must have all bytes that write(2) can reach, because that call does not wait. */
+	if (!is_exclusive && S_ISREG(first.status.st_mode) && (writes || (flags & O_TRUNC) != 0))
+		before_content(&first, 0, (flags & (O_APPEND | O_TRUNC)) == O_APPEND ? 0 : TO_THE_END);
+}
+
+static long long number_of(pid_t tid, int fd, const char *key, int base)
+{
+	char file[32];
+
+	snprintf(file, sizeof(file), "fdinfo/%d", fd);
+	return process_number(tid, file, key, base);
+}
+
+/* Finds the file of a descriptor that is open for writing. */
+static bool find_written(pid_t tid, int fd)
+{
+	struct stat link;
+	char path[64];
+
+	snprintf(path, sizeof(path), "/proc/%d/fd/%d", (int)tid, fd);
+	if (fd < 0 || (lstat(path, &link) == 0 && (link.st_mode & S_IWUSR) == 0))
+		return false;
+	return of_descriptor(tid, fd)->state >= TARGET_PRESENT;
+}
+
+static void prepare_range(uint64_t fd, uint64_t from, uint64_t bytes)
+{
+	if (find_written((pid_t)call->pid, (int)fd))
+		before_content(&first, (int64_t)from, bytes > TO_THE_END - (from & TO_THE_END) ? TO_THE_END : (int64_t)(from + bytes));
+}
+
+/* `ends_append` means that the descriptor may lose O_APPEND. */
+static void prepare_offset(pid_t tid, int fd, int64_t offset, int whence, bool ends_append)
+{
+	if (!find_written(tid, fd))
+		return;
+	offset += whence == SEEK_CUR ? number_of(tid, fd, "pos:", 10) : whence == SEEK_END ? first.status.st_size : 0;
+	before_content(&first, offset, ends_append || (number_of(tid, fd, "flags:", 8) & O_APPEND) == 0 ? TO_THE_END : 0);
+}
+
+static void prepare_vectors(const __u64 *a)
+{
+	static struct iovec vectors[MAX_VECTORS];
+	size_t count = a[2] > MAX_VECTORS ? 0 : read_memory(a[1], vectors, a[2] * sizeof(*vectors)) / sizeof(*vectors);
+	uint64_t bytes = 0;
+
+	while (count > 0)
+		bytes += vectors[--count].iov_len;
+	if ((int64_t)a[3] < 0)
+		prepare_offset((pid_t)call->pid, (int)a[0], 0, SEEK_CUR, true);
+	else
+		prepare_range(a[0], a[3], bytes);
+}
+
+static void prepare_socket(uint64_t address, uint64_t bytes)
+{
+	struct {
+		struct sockaddr_un socket;
+		char end;
+	} name = {0};
+
+	read_memory(address, &name, bytes < sizeof(name.socket) ? bytes : sizeof(name.socket));
+	if (name.socket.sun_family == AF_UNIX && *name.socket.sun_path != '\0') {
+		target_of_path(&first, (pid_t)call->pid, AT_FDCWD, name.socket.sun_path, false);
+		before_creation(&first, false);
+	}
+}
+
+static void prepare_action(int signal, uint64_t address)
+{
+	struct {
+		uint64_t handler, flags;
+	} action = {0};
+
+	read_memory(address, &action, sizeof(action));
+	if (action.handler > (uint64_t)SIG_IGN && (action.flags & SA_RESTART) == 0)
+		tracer_note_handler((pid_t)call->pid, signal);
+}
+
+/* Without a path, these calls mean the descriptor. */
+static void prepare_status(uint64_t directory, uint64_t address, uint64_t flags)
+{
+	before_content(address == 0 ? of_descriptor((pid_t)call->pid, (int)directory) : of_path(&first, directory, address, flags), 0, 0);
+}
+
+static void prepare_names(int number, const __u64 *a)
+{
+	const uint64_t here = (uint64_t)AT_FDCWD;
+
+	switch (number) {
+	case SYS_mkdir:
+	case SYS_mknod:
+		return before_creation(name_at(&first, here, a[0]), number == SYS_mkdir);
+	case SYS_mkdirat:
+	case SYS_mknodat:
+		return before_creation(name_at(&first, a[0], a[1]), number == SYS_mkdirat);
+	case SYS_symlink:
+		return before_creation(name_at(&first, here, a[1]), false);
+	case SYS_symlinkat:
+		return before_creation(name_at(&first, a[1], a[2]), false);
+	case SYS_link:
+		return before_link(name_at(&first, here, a[0]), name_at(&second, here, a[1]));
+	case SYS_linkat:
+		of_path(&first, a[0], a[1], (a[4] & AT_EMPTY_PATH) | ((a[4] & AT_SYMLINK_FOLLOW) != 0 ? 0 : AT_SYMLINK_NOFOLLOW));
+		return before_link(&first, name_at(&second, a[2], a[3]));
+	case SYS_bind:
+		return prepare_socket(a[1], a[2]);
+	case SYS_unlink:
+	case SYS_rmdir:
+		return before_removal(name_at(&first, here, a[0]), number == SYS_rmdir);
+	case SYS_unlinkat:
+		return before_removal(name_at(&first, a[0], a[1]), (a[2] & AT_REMOVEDIR) != 0);
+	case SYS_rename:
+		return before_rename(name_at(&first, here, a[0]), name_at(&second, here, a[1]), 0);
+	case SYS_renameat:
+	case SYS_renameat2:
+		return before_rename(name_at(&first, a[0], a[1]), name_at(&second, a[2], a[3]), number == SYS_renameat ? 0 : (unsigned)a[4]);
+	default:
+		return undo_log_give_up("process %u writes without system calls, by io_uring or native AIO", call->pid);
+	}
+}
+
+void calls_prepare(const struct seccomp_notif *waiting)
+{
+	const uint64_t here = (uint64_t)AT_FDCWD;
+	const __u64 *a = waiting->data.args;
+	pid_t tid = (pid_t)waiting->pid;
+	struct open_how how = {0};
+	uint64_t offset = 0;
+
+	call = waiting;
+	if (call->data.arch != AUDIT_ARCH_X86_64 || !filter_may_hold(call->data.nr))
+		return undo_log_give_up("process %u is a 32-bit program", call->pid);
+	switch (call->data.nr) {
+	case SYS_rt_sigaction:
+		return prepare_action((int)a[0], a[1]);
+	case SYS_open:
+		return prepare_open(here, a[0], a[1]);
+	case SYS_creat:
+		return prepare_open(here, a[0], O_WRONLY | O_CREAT | O_TRUNC);
+	case SYS_openat:
+		return prepare_open(a[0], a[1], a[2]);
+	case SYS_openat2:
+		read_memory(a[2], &how, sizeof(how));
+		if ((how.resolve & RESOLVE_IN_ROOT) != 0 && (how.flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0)
+			undo_log_give_up("process %u opens a file with RESOLVE_IN_ROOT", call->pid);
+		return prepare_open(a[0], a[1], how.flags);
+	case SYS_lseek:
+		return prepare_offset(tid, (int)a[0], (int64_t)a[1], (int)a[2], false);
+	case SYS_fcntl:
+		return (a[2] & O_APPEND) != 0 ? (void)0 : prepare_offset(tid, (int)a[0], 0, SEEK_CUR, true);
+	case SYS_mmap:
+		return prepare_range(a[4], a[5], TO_THE_END); /* mremap(2) can extend the mapping */
+	case SYS_pwrite64:
+		return prepare_range(a[0], a[3], a[2]);
+	case SYS_pwritev:
+	case SYS_pwritev2:
+		return prepare_vectors(a);
+	case SYS_splice:
+	case SYS_copy_file_range:
+		read_memory(a[3], &offset, sizeof(offset));
+		return prepare_range(a[2], offset, a[4]);
+	case SYS_ioctl:
+		return prepare_range(a[0], 0, TO_THE_END);
+	case SYS_fallocate:
+		return prepare_range(a[0], a[2], (a[1] & ~(uint64_t)FALLOC_FL_KEEP_SIZE) == 0 ? 0 : TO_THE_END);
+	case SYS_ftruncate:
+		return prepare_range(a[0], a[1], TO_THE_END);
+	case SYS_truncate:
+		return before_content(of_path(&first, here, a[0], 0), (int64_t)a[1], TO_THE_END);
+	case SYS_chmod:
+	case SYS_utime:
+	case SYS_utimes:
+		return prepare_status(here, a[0], 0);
+	case SYS_fchmod:
+		return prepare_status(a[0], 0, 0);
+	case SYS_fchmodat:
+	case SYS_futimesat:
+		return prepare_status(a[0], a[1], 0);
+	case NR_FCHMODAT2:
+	case SYS_utimensat:
+		return prepare_status(a[0], a[1], a[3]);
+	default:
+		return prepare_names(call->data.nr, a);
+	}
+}
+
+static void prepare_descriptor(pid_t pid, int fd)
+{
+	prepare_offset(pid, fd, 0, SEEK_CUR, false);
+}
+
+/* mprotect(2) can make any shared mapping writable, if its file was open for writing. */
+static void prepare_mappings(pid_t pid)
+{
+	char path[96], *line = NULL, text[PATH_MAX], access[8];
+	unsigned long start, end, offset;
+	size_t size_bytes = 0;
+	struct stat link;
+	FILE *maps;
+
+	snprintf(path, sizeof(path), "/proc/%d/maps", (int)pid);
+	maps = fopen(path, "re");
+	while (maps != NULL && getline(&line, &size_bytes, maps) > 0) {
+		ssize_t length;
+
+		if (sscanf(line, "%lx-%lx %7s %lx", &start, &end, access, &offset) != 4 || access[3] != 's')
+			continue;
+		snprintf(path, sizeof(path), "/proc/%d/map_files/%lx-%lx", (int)pid, start, end);
+		length = lstat(path, &link) == 0 && (link.st_mode & S_IWUSR) != 0 ? readlink(path, text, sizeof(text) - 1) : 0;
+		if (length > 0 && *text == '/') {
+			text[length] = '\0';
+			target_of_path(&first, pid, AT_FDCWD, text, false);
+			before_content(&first, (int64_t)offset, TO_THE_END);
+		}
+	}
+	free(line);
+	if (maps != NULL)
+		fclose(maps);
+}
+
+void calls_prepare_open_files(pid_t pid)
+{
+	if (process_is_keeper(pid))
+		return;
+	if (!process_for_each(pid, "fd", prepare_descriptor))
+		undo_log_give_up("process %d has other rights than its user, or hides its files", (int)pid);
+	prepare_mappings(pid);
+}

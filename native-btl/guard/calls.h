@@ -1,0 +1,14 @@
+/* Finds the changes of files that a call may cause. Used by one thread. */
+#ifndef FULCRUM_CALLS_H
+#define FULCRUM_CALLS_H
+
+#include <linux/seccomp.h>
+#include <sys/types.h>
+
+/* Adds the records for a call that waits. */
+void calls_prepare(const struct seccomp_notif *call);
+
+/* Adds the records for the files that a frozen process can write without a further call that waits. */
+void calls_prepare_open_files(pid_t pid);
+
+#endif

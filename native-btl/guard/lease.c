@@ -1,0 +1,134 @@
+#define _GNU_SOURCE
+#include "lease.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sysexits.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { RENEWALS_PER_TIMEOUT = 6, RETRY_MICROS = 200000, NAME_BYTES = 256 };
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static const char *directory, *owner; /* the owner is "MOVE.NODE" */
+static char present[NAME_BYTES];
+static long long timeout_nanos, count;
+static volatile struct guard_state *state;
+
+static long long now_nanos(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_BOOTTIME, &now);
+	return now.tv_sec * 1000000000LL + now.tv_nsec;
+}
+
+static bool is_withdrawn(void)
+{
+	return strncmp(present, "lease.withdrawn.", strlen("lease.withdrawn.")) == 0;
+}
+
+/* Returns 0 or an errno. NFS may repeat a rename and then report a failure, so the new name counts too. */
+static int try_rename(const char *name)
+{
+	int parent = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC), error = 0;
+
+	if (parent < 0)
+		return errno;
+	if (renameat(parent, present, parent, name) != 0 && (errno != ENOENT || faccessat(parent, name, F_OK, 0) != 0))
+		error = errno;
+	if (error == 0 && fsync(parent) != 0 && errno != EINVAL)
+		error = errno;
+	close(parent);
+	return error;
+}
+
+/* Returns the time at which the successful attempt began. If the lease is gone, another node may run the job. */
+static long long rename_lease(const char *name)
+{
+	if (state->deadline_nanos == 0)
+		state->deadline_nanos = now_nanos() + timeout_nanos;
+	/* An earlier attempt may have succeeded unnoticed, so only the first start counts. */
+	for (long long start = now_nanos();; usleep(RETRY_MICROS)) {
+		int error = try_rename(name);
+
+		if (error == 0) {
+			strcpy(present, name);
+			return start;
+		}
+		if (error == ENOENT) {
+			state->deadline_nanos = 1;
+			_exit(EX_UNAVAILABLE);
+		}
+	}
+}
+
+static void renew(void)
+{
+	char name[NAME_BYTES];
+
+	snprintf(name, sizeof(name), "lease.guarded-%lld.%s", ++count, owner);
+	state->deadline_nanos = rename_lease(name) + timeout_nanos;
+	state->is_protected = true;
+}
+
+void lease_protect(void)
+{
+	pthread_mutex_lock(&lock);
+	renew();
+	pthread_mutex_unlock(&lock);
+}
+
+void lease_confirm(void)
+{
+	pthread_mutex_lock(&lock);
+	if (state->is_protected)
+		renew();
+	pthread_mutex_unlock(&lock);
+}
+
+void lease_withdraw(const char *cause)
+{
+	char name[NAME_BYTES];
+
+	pthread_mutex_lock(&lock);
+	snprintf((char *)state->cause, sizeof(state->cause), "%s", cause);
+	if (!is_withdrawn()) {
+		snprintf(name, sizeof(name), "lease.withdrawn.%s", owner);
+		rename_lease(name);
+	}
+	state->is_protected = false;
+	state->deadline_nanos = 0;
+	pthread_mutex_unlock(&lock);
+}
+
+static void *renew_regularly(void *unused)
+{
+	long long nanos = timeout_nanos / RENEWALS_PER_TIMEOUT;
+
+	for (;;) {
+		nanosleep(&(struct timespec){nanos / 1000000000, nanos % 1000000000}, NULL);
+		lease_confirm();
+	}
+	return unused;
+}
+
+void lease_start(const char *path, const char *name, long timeout_millis, struct guard_state *shared)
+{
+	pthread_t thread;
+
+	directory = path;
+	snprintf(present, sizeof(present), "%s", name);
+	owner = strchr(name + strlen("lease."), '.') + 1;
+	timeout_nanos = timeout_millis * 1000000LL;
+	state = shared;
+	/* A name must never return, even after a withdrawal or with a new guard. */
+	count = now_nanos() / 1000;
+	if (pthread_create(&thread, NULL, renew_regularly, NULL) != 0)
+		_exit(EX_OSERR);
+}

@@ -1,0 +1,23 @@
+/* Reads the processes of a job in /proc. All functions are thread-safe. */
+#ifndef FULCRUM_PROCESSES_H
+#define FULCRUM_PROCESSES_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+/* Visits each number in a directory of a process, such as "task" or "fd". Returns false if it may not be read. */
+bool process_for_each(pid_t pid, const char *directory, void (*visit)(pid_t pid, int number));
+
+/* Visits all descendants of a process, parents first. */
+void process_for_descendants(pid_t pid, void (*visit)(pid_t pid));
+
+/* Returns the number behind a key in a file of a process, or -1. */
+long long process_number(pid_t pid, const char *file, const char *key, int base);
+
+/* Returns whether a process is the keeper, or its copy that is the parent of the first process. */
+bool process_is_keeper(pid_t pid);
+
+/* Returns false for a process that has ended, or is ending. */
+bool process_has_memory(pid_t pid);
+
+#endif

@@ -1,0 +1,269 @@
+#define _GNU_SOURCE
+#include "target.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <linux/openat2.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/vfs.h>
+#include <sysexits.h>
+#include <unistd.h>
+
+#include "processes.h"
+#include "undo_log.h"
+
+enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1 };
+
+static const char deleted_mark[] = " (deleted)";
+static const char *ignored;
+static long ignored_count;
+
+/* Paths instead of descriptors, so that the guard keeps no file system busy. */
+static struct file_systems {
+	struct file_systems *next;
+	dev_t device;
+	char directory[PATH_MAX];
+} *file_systems;
+
+void target_ignore(const char *words, long count)
+{
+	ignored = words;
+	ignored_count = count;
+}
+
+static bool is_ignored(const char *path)
+{
+	const char *word = ignored;
+
+	for (long i = 0; i < ignored_count; i++, word += strlen(word) + 1)
+		if (strncmp(path, word, strlen(word)) == 0 && (path[strlen(word)] == '/' || path[strlen(word)] == '\0'))
+			return true;
+	return *path != '/';
+}
+
+static bool is_on(int fd, long type)
+{
+	struct statfs system;
+
+	return fstatfs(fd, &system) == 0 && system.f_type == type;
+}
+
+static bool read_link(int directory, const char *name, char *text)
+{
+	ssize_t length = readlinkat(directory, name, text, PATH_MAX - 1);
+
+	text[length > 0 ? length : 0] = '\0';
+	return length > 0;
+}
+
+static bool is_same(const struct stat *a, const struct stat *b)
+{
+	return a->st_dev == b->st_dev && a->st_ino == b->st_ino;
+}
+
+static void note_file_system(dev_t device, const char *directory)
+{
+	struct file_systems *known = file_systems;
+
+	while (known != NULL && known->device != device)
+		known = known->next;
+	if (known != NULL)
+		return;
+	known = malloc(sizeof(*known));
+	if (known == NULL)
+		_exit(EX_OSERR);
+	*known = (struct file_systems){.next = file_systems, .device = device};
+	strcpy(known->directory, directory);
+	file_systems = known;
+}
+
+struct file_systems *target_take_file_systems(void)
+{
+	struct file_systems *all = file_systems;
+
+	file_systems = NULL;
+	return all;
+}
+
+void target_sync(struct file_systems *list)
+{
+	for (struct file_systems *next; list != NULL; list = next) {
+		char *path = list->directory;
+		int fd;
+
+		/* The job may have removed the directory. */
+		while ((fd = open(*path ? path : "/", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0 && *path)
+			*strrchr(path, '/') = '\0';
+		if (fd >= 0) {
+			syncfs(fd);
+			close(fd);
+		}
+		next = list->next;
+		free(list);
+	}
+}
+
+/* Completes a target that has its path. A rollback knows only the mounts of the node, so the path must be valid there. */
+static void complete(struct target *target, int opened, const struct stat *expected, bool expects_directory)
+{
+	char *slash = strrchr(target->path, '/');
+	bool has_directory, exists;
+
+	*slash = '\0';
+	has_directory = stat(*target->path ? target->path : "/", &target->directory) == 0;
+	if (has_directory)
+		note_file_system(target->directory.st_dev, target->path);
+	*slash = '/';
+	exists = lstat(target->path, &target->status) == 0;
+	if (expects_directory ? has_directory && is_same(&target->directory, expected) : exists && is_same(&target->status, expected))
+		target->state = exists ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
+	else if (!is_on(opened, TMPFS_MAGIC))
+		undo_log_give_up("it changes %s, which is another file outside of its container", target->path);
+}
+
+/* Returns false if the file is ignored. */
+static bool find_path(struct target *target, int fd, struct stat *status)
+{
+	char link[32];
+
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+	if (fstat(fd, status) != 0 || !(S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) || status->st_nlink == 0)
+		return false;
+	if (!read_link(AT_FDCWD, link, target->path) || strlen(target->path) + NAME_MAX + 2 > PATH_MAX) {
+		undo_log_give_up("it changes a file whose path is too long");
+		return false;
+	}
+	return !is_ignored(target->path);
+}
+
+/* Takes over the descriptor. */
+static void find_open_file(struct target *target, int fd)
+{
+	struct stat status, named;
+
+	if (find_path(target, fd, &status)) {
+		char *mark = target->path + strlen(target->path) - strlen(deleted_mark);
+
+		target->status = status;
+		if (mark > target->path && strcmp(mark, deleted_mark) == 0 &&
+		    (lstat(target->path, &named) != 0 || !is_same(&named, &status)))
+			target->state = TARGET_NAMELESS;
+		else
+			complete(target, fd, &status, false);
+	}
+	close(fd);
+}
+
+static int open_link(pid_t tid, const char *link)
+{
+	char path[96];
+	int fd;
+
+	snprintf(path, sizeof(path), "/proc/%d/%s", (int)tid, link);
+	fd = open(path, O_PATH | O_CLOEXEC);
+	/* The files of a thread that is ending belong to root. */
+	if (fd < 0 && errno != ENOENT && errno != ESRCH && process_has_memory(tid) && !process_is_keeper(tid))
+		undo_log_give_up("process %d has other rights than its user, or hides its files", (int)tid);
+	return fd;
+}
+
+void target_of_link(struct target *target, pid_t tid, const char *link)
+{
+	int fd = open_link(tid, link);
+
+	target->state = TARGET_IGNORED;
+	if (fd >= 0)
+		find_open_file(target, fd);
+}
+
+static void find_name(struct target *target, int directory, const char *name)
+{
+	struct stat status;
+
+	target->is_pipe = fstatat(directory, name, &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISFIFO(status.st_mode);
+	if (strlen(name) > NAME_MAX || !find_path(target, directory, &status))
+		return;
+	strcat(strcat(target->path, target->path[1] == '\0' ? "" : "/"), name);
+	if (!is_ignored(target->path))
+		complete(target, directory, &status, true);
+}
+
+static int replace(int old, int new)
+{
+	close(old);
+	return new;
+}
+
+/* Returns whether a name is "self" or "thread-self" in /proc. For the guard, they would mean the guard. */
+static bool is_own_directory(int directory, const char *name)
+{
+	return (strcmp(name, "self") == 0 || strcmp(name, "thread-self") == 0) && is_on(directory, PROC_SUPER_MAGIC);
+}
+
+/* Returns whether the links in a directory lead to open files, whatever their texts are. */
+static bool has_links_of_process(int directory)
+{
+	struct stat status;
+
+	return is_on(directory, PROC_SUPER_MAGIC) && fstat(directory, &status) == 0 && status.st_ino != PROC_ROOT_INODE;
+}
+
+/* Follows a path name by name, as path_resolution(7) describes. Takes over the descriptor. */
+static void walk(struct target *target, pid_t tid, int at, const char *path, bool follows, int links)
+{
+	char name[PATH_MAX], text[2 * PATH_MAX];
+
+	if (*path == '/')
+		at = replace(at, open_link(tid, "root"));
+	for (path += strspn(path, "/"); at >= 0 && *path != '\0'; path += strspn(path, "/")) {
+		size_t length = strcspn(path, "/");
+		bool is_last = path[length + strspn(path + length, "/")] == '\0', is_link;
+
+		snprintf(name, sizeof(name), "%.*s", (int)length, path);
+		path += length;
+		is_link = (follows || !is_last) && read_link(at, name, text);
+		if (is_own_directory(at, name)) {
+			at = replace(at, open_link(tid, "."));
+		} else if (is_link && !has_links_of_process(at)) {
+			if (links < MAX_LINKS && strlen(path) < PATH_MAX)
+				walk(target, tid, at, strcat(text, path), follows, links + 1);
+			else
+				close(at);
+			return;
+		} else if (is_last && !is_link && strcmp(name, ".") != 0 && strcmp(name, "..") != 0) {
+			find_name(target, at, name);
+			at = replace(at, -1);
+		} else {
+			at = replace(at, openat(at, name, O_PATH | O_CLOEXEC));
+		}
+	}
+	if (at >= 0)
+		find_open_file(target, at);
+}
+
+void target_of_path(struct target *target, pid_t tid, int directory, const char *path, bool follows)
+{
+	struct open_how plain = {.flags = O_PATH | O_DIRECTORY | O_CLOEXEC, .resolve = RESOLVE_NO_SYMLINKS};
+	char link[32], parent[PATH_MAX];
+	const char *slash;
+	int at, near;
+
+	target->state = TARGET_IGNORED;
+	snprintf(link, sizeof(link), *path == '/' ? "root" : directory == AT_FDCWD ? "cwd" : "fd/%d", directory);
+	if (strcmp(path, "/dev/null") == 0 || (at = open_link(tid, link)) < 0)
+		return;
+	/* Most paths have no links, and need only one call. */
+	path += strspn(path, "/");
+	slash = strrchr(path, '/');
+	if (slash != NULL && slash[1] != '\0') {
+		snprintf(parent, sizeof(parent), "%.*s", (int)(slash - path), path);
+		near = (int)syscall(SYS_openat2, at, parent, &plain, sizeof(plain));
+		at = near < 0 ? at : replace(at, near);
+		path = near < 0 ? path : slash + 1;
+	}
+	walk(target, tid, at, path, follows, 0);
+}

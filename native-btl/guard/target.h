@@ -1,0 +1,38 @@
+/* Finds the file that a call of the job means. Used by one thread. */
+#ifndef FULCRUM_TARGET_H
+#define FULCRUM_TARGET_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <sys/stat.h>
+#include <sys/types.h>
+
+struct target {
+	enum {
+		TARGET_IGNORED, /* a scratch file, a device, or a path for which the call fails */
+		TARGET_ABSENT,	/* a free name */
+		TARGET_PRESENT,
+		TARGET_NAMELESS /* an open file whose name was removed */
+	} state;
+	bool is_pipe; /* even if it is ignored */
+	char path[PATH_MAX];
+	struct stat status;
+	struct stat directory; /* unknown for a nameless file */
+};
+
+/* Sets the paths whose files are ignored, as `count` words that end with zero bytes. */
+void target_ignore(const char *words, long count);
+
+/* Finds the file behind a link in /proc/TID, such as "fd/3". */
+void target_of_link(struct target *target, pid_t tid, const char *link);
+
+/* Finds a path as a thread would. `directory` is a descriptor of the thread, or AT_FDCWD. */
+void target_of_path(struct target *target, pid_t tid, int directory, const char *path, bool follows);
+
+/* Returns the file systems of all targets since the last call. */
+struct file_systems *target_take_file_systems(void);
+
+/* Waits until these file systems have stored their data, and frees the list. Thread-safe. */
+void target_sync(struct file_systems *list);
+
+#endif

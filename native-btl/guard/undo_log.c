@@ -1,0 +1,119 @@
+#define _GNU_SOURCE
+#include "undo_log.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include "lease.h"
+
+enum { ADLER_MODULUS = 65521, ADLER_RUN = 5552 };
+
+/* The path and the data follow. The checksum is Adler-32 of all later bytes of the record. */
+struct head {
+	uint32_t checksum, kind, path_bytes, data_bytes;
+	uint64_t mode, inode;
+	int64_t number, modified_nanos;
+};
+
+static const char first_line[] = "fulcrum-undo 1\n";
+static int file = -1;
+static bool is_dirty;
+static char saved[PATH_MAX];
+static unsigned long saved_count;
+
+bool undo_log_is_whole(void)
+{
+	return file >= 0;
+}
+
+void undo_log_give_up(const char *format, ...)
+{
+	char cause[2 * PATH_MAX];
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(cause, sizeof(cause), format, arguments);
+	va_end(arguments);
+	lease_withdraw(cause);
+	if (file >= 0)
+		close(file);
+	file = -1;
+}
+
+static void give_up_writing(int error)
+{
+	undo_log_give_up("its undo log cannot be written: %s", strerror(error));
+}
+
+void undo_log_begin(const char *directory, const char *number)
+{
+	char path[PATH_MAX];
+	int parent;
+
+	if (file >= 0)
+		close(file);
+	snprintf(path, sizeof(path), "%s/undo", directory);
+	snprintf(saved, sizeof(saved), "%s/undo/%s.saved", directory, number);
+	parent = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	file = parent < 0 ? -1 : openat(parent, number, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (file < 0 || write(file, first_line, strlen(first_line)) < 0 || mkdir(saved, 0700) != 0 ||
+	    (fsync(parent) != 0 && errno != EINVAL))
+		give_up_writing(errno);
+	is_dirty = true;
+	close(parent);
+}
+
+static uint32_t adler(uint32_t sum, const unsigned char *bytes, size_t count)
+{
+	uint32_t low = sum & 0xffff, high = sum >> 16;
+
+	while (count > 0) {
+		for (int run = 0; run < ADLER_RUN && count > 0; run++, count--) {
+			low += *bytes++;
+			high += low;
+		}
+		low %= ADLER_MODULUS;
+		high %= ADLER_MODULUS;
+	}
+	return high << 16 | low;
+}
+
+void undo_log_add(enum undo_kind kind, const char *path, const struct stat *status, off_t number, const void *data,
+		  size_t data_bytes)
+{
+	struct head head = {0, kind, (uint32_t)strlen(path), (uint32_t)data_bytes, status->st_mode, status->st_ino, number,
+			    status->st_mtim.tv_sec * 1000000000LL + status->st_mtim.tv_nsec};
+	struct iovec parts[] = {{&head, sizeof(head)}, {(void *)path, head.path_bytes}, {(void *)data, data_bytes}};
+	ssize_t written;
+
+	if (file < 0)
+		return;
+	head.checksum = adler(1, (unsigned char *)&head + sizeof(head.checksum), sizeof(head) - sizeof(head.checksum));
+	head.checksum = adler(adler(head.checksum, parts[1].iov_base, head.path_bytes), data, data_bytes);
+	written = writev(file, parts, 3);
+	if (written != (ssize_t)(sizeof(head) + head.path_bytes + data_bytes))
+		give_up_writing(written < 0 ? errno : ENOSPC);
+	is_dirty = true;
+}
+
+void undo_log_sync(void)
+{
+	if (file >= 0 && is_dirty && fdatasync(file) != 0)
+		give_up_writing(errno);
+	is_dirty = false;
+}
+
+const char *undo_log_new_place(void)
+{
+	static char path[PATH_MAX + 32];
+
+	snprintf(path, sizeof(path), "%s/%lu", saved, ++saved_count);
+	return path;
+}

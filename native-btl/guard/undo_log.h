@@ -1,0 +1,30 @@
+/* The file with the records of one undo log. UndoRecord.java reads it. Used by one thread. */
+#ifndef FULCRUM_UNDO_LOG_H
+#define FULCRUM_UNDO_LOG_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/stat.h>
+
+enum undo_kind { UNDO_CREATED = 1, UNDO_REMOVED, UNDO_DIRECTORY, UNDO_RENAMED, UNDO_STATUS, UNDO_BYTES };
+
+/* Begins the log with a number in a directory. The earlier log gets no more records. */
+void undo_log_begin(const char *directory, const char *number);
+
+/* Returns whether the log has all changes since its beginning. */
+bool undo_log_is_whole(void);
+
+/* Withdraws the checkpoint, and ends the log. */
+__attribute__((format(printf, 1, 2))) void undo_log_give_up(const char *format, ...);
+
+/* Appends a record. `number` is a size or an offset. */
+void undo_log_add(enum undo_kind kind, const char *path, const struct stat *status, off_t number, const void *data,
+		  size_t data_bytes);
+
+/* Waits until all records are on the disk. */
+void undo_log_sync(void);
+
+/* Returns a new path for a saved file, which is valid until the next call. */
+const char *undo_log_new_place(void);
+
+#endif

@@ -1,0 +1,19 @@
+/* The launcher's part of `fulcrum run --protect` (docs/engineers/checkpoints.md). */
+#ifndef FULCRUM_PROTECTION_H
+#define FULCRUM_PROTECTION_H
+
+#include <stdbool.h>
+
+/* Adds a path of --protect-except. Returns false if its directory does not exist, or if there are too many. */
+bool protection_add_exception(const char *path);
+
+/* Returns the paths as the node reads them. */
+const char *protection_exceptions(void);
+
+/* Must precede the request to the node. */
+void protection_prepare(void);
+
+/* Waits until the job is protected, and returns NULL. Else returns why it is not. */
+const char *protection_await(void);
+
+#endif

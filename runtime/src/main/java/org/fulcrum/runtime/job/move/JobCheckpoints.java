@@ -1,0 +1,44 @@
+package org.fulcrum.runtime.job.move;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.store.StoreEntry;
+
+/** The checkpoints of protected jobs. Thread-safe. */
+public interface JobCheckpoints {
+    /**
+     * The protection of a job on this node.
+     *
+     * @param isUsable whether the job would restart after a crash now
+     * @param millis the time of its latest checkpoint on this node, or of the one from which it has resumed; 0 for none
+     * @param cause why the checkpoint is not usable; may be empty
+     */
+    record Status(boolean isUsable, long millis, long bytes, String cause) {}
+
+    /** Writes a checkpoint of a protected job, and waits for the result. The job continues in any case. */
+    MoveResult take(Job job);
+
+    /** Returns the protection of a job that runs on this node. Does not wait. */
+    Optional<Status> statusOf(Job job);
+
+    /** Returns whether a protected job that has died on this node has a usable checkpoint. Waits at most 10 s. */
+    boolean restarts(Job job);
+
+    /** Replaces the guards that were killed. Returns whether a job has ended whose directory needs {@link #settle}. */
+    boolean tendGuards();
+
+    /**
+     * Removes the directories of the protected jobs that have ended on this node, and lets those restart that have
+     * died.
+     */
+    void settle(List<StoreEntry> entries) throws IOException;
+
+    /** Lets a job count as stored whose lease has ended. Returns false if the lease has changed meanwhile. */
+    boolean expire(StoreEntry entry) throws IOException;
+
+    /** Removes what rollbacks have kept for 7 days. */
+    void removeRolledBackFiles() throws IOException;
+}

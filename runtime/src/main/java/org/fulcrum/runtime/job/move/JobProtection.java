@@ -1,0 +1,153 @@
+package org.fulcrum.runtime.job.move;
+
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.protection.Guard;
+import org.fulcrum.runtime.job.protection.GuardRecord;
+import org.fulcrum.runtime.job.protection.Guards;
+import org.fulcrum.runtime.job.store.CheckpointFiles;
+import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+
+/** The steps that a protected job adds to its moves. They do nothing for other jobs. */
+public record JobProtection(JobContext context) {
+    private static final List<String> KERNEL_DIRECTORIES = List.of("/dev", "/proc", "/sys");
+
+    /** A job from storage keeps the directory of its image. Any other job gets a directory without a checkpoint. */
+    static String imageOf(MoveRecord arrival) {
+        return arrival.image().isEmpty() ? arrival.moveId() : arrival.image();
+    }
+
+    /** Gives the keeper of a new copy its filter and its guard. */
+    void confine(Agent root, Agent keeper, MoveRecord arrival) throws IOException {
+        if (arrival.job().isProtected()) {
+            ImageLease lease = new ImageLease(
+                    arrival.image().isEmpty() ? ImageLease.Stage.WITHDRAWN : ImageLease.Stage.RESUMED,
+                    arrival.moveId(),
+                    context.self());
+            context.guards()
+                    .start(
+                            root,
+                            keeper,
+                            new Guards.Owner(arrival.job(), arrival.user(), arrival.moveId(), imageOf(arrival)),
+                            settings(arrival, lease));
+        }
+    }
+
+    private Guard.Settings settings(MoveRecord arrival, ImageLease lease) throws JobRefused {
+        JobStore store = context.store();
+        List<String> ignored = Stream.of(
+                        KERNEL_DIRECTORIES,
+                        List.copyOf(privateDirectories(arrival)),
+                        arrival.job().protection().getFirst().exceptions())
+                .flatMap(List::stream)
+                .toList();
+        return new Guard.Settings(
+                store.directory() + "/" + imageOf(arrival),
+                lease.fileName(),
+                store.rules().lease().toMillis(),
+                store.rules().copyLimitBytes(),
+                ignored);
+    }
+
+    /** A scratch directory on a network is shared, so the image lacks its files. */
+    private List<String> privateDirectories(MoveRecord arrival) {
+        return context.home().scratchDirectories().stream()
+                .filter(path -> !FileCalls.isOnNetwork(RUNTIME, path))
+                .toList();
+    }
+
+    /** Returns a descriptor of the runtime from which the keeper of a new copy reads its deadline. */
+    OptionalInt openDeadline(MoveRecord arrival) {
+        return context.guards().ofMove(arrival.moveId()).stream()
+                .mapToInt(record -> context.guards().connect(record).openDeadline())
+                .findFirst();
+    }
+
+    /** Creates what the guard of a new copy needs in the checkpoint directory. */
+    void prepareDirectory(MoveRecord arrival) throws IOException {
+        if (arrival.job().isProtected() && arrival.image().isEmpty()) {
+            try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
+                ImageDirectory directory = context.store().open(agent, imageOf(arrival));
+                directory.create(new ImageLease(ImageLease.Stage.WITHDRAWN, arrival.moveId(), context.self()));
+                directory.checkpointFiles().createLogDirectory();
+            }
+        }
+    }
+
+    /**
+     * Must precede the first step of a new copy. Kills a copy whose lease another node has taken. The call may be
+     * repeated.
+     */
+    void begin(MoveRecord arrival) {
+        GuardRecord record = context.guards().ofMove(arrival.moveId()).orElse(null);
+        if (record == null) {
+            return;
+        }
+        Guard guard = context.guards().connect(record);
+        try {
+            guard.watch(arrival.job().firstPid());
+            if (!arrival.image().isEmpty()
+                    && guard.state().equals(new Guard.State(false, ""))
+                    && guard.beginLog(
+                            CheckpointFiles.firstNumberIn(arrival.job().epoch()))) {
+                boolean unusedProtected = guard.protect();
+            }
+        } catch (IllegalStateException ended) {
+            record.keeper().signal(SIGKILL);
+            record.keeper().awaitEnd(-1);
+        }
+    }
+
+    /** Lets the runtime stop the processes of a job. */
+    void beforeStop(Job job) {
+        context.guards().of(job).ifPresent(Guard::pauseTracing);
+    }
+
+    /** Follows each resume of a job. */
+    void afterStop(Job job) {
+        try {
+            context.guards().of(job).ifPresent(Guard::resumeTracing);
+        } catch (IllegalStateException ended) {
+            // The next guard traces the job.
+        }
+    }
+
+    /** Precedes the commit of a move. Otherwise, the job could also restart from its checkpoint. */
+    void beforeCommit(Job job) {
+        context.guards().of(job).ifPresent(guard -> guard.withdraw("a move of the job has failed"));
+    }
+
+    /** Gives a running job a new guard. Its log begins with the next checkpoint. */
+    public void replaceGuard(MoveRecord arrival, GuardRecord record) throws IOException {
+        try (Agent root = Agent.start(context.programs());
+                UserAgent agent = context.agentOf(arrival.user(), 0)) {
+            Optional<ImageLease> lease = context.store()
+                    .open(agent, record.image())
+                    .lease()
+                    .filter(found -> found.move().equals(arrival.moveId()));
+            if (lease.isEmpty()) {
+                record.keeper().signal(SIGKILL);
+                return;
+            }
+            context.guards().replace(root, arrival.user(), record, settings(arrival, lease.get()));
+        }
+        context.guards().of(arrival.job()).ifPresent(guard -> {
+            guard.withdraw("its guard was killed");
+            guard.watch(arrival.job().firstPid());
+            guard.resumeTracing();
+        });
+    }
+}

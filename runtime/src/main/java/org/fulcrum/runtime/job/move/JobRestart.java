@@ -1,0 +1,92 @@
+package org.fulcrum.runtime.job.move;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.job.JobFindings;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.protection.Rollback;
+import org.fulcrum.runtime.job.store.CheckpointFiles;
+import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.move.steps.MoveProgress;
+
+/**
+ * Prepares the directory of a protected job for a resume: rolls the job's files back if the job has run since its
+ * image. The resume must have the lease.
+ */
+record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJob label) {
+    /** Returns the warnings. From now on, the label has the next epoch, and no undo log belongs to the image. */
+    List<Reason> prepare(Job next, boolean acceptsChangedFiles, MoveProgress progress) throws IOException {
+        JobStore store = context.store();
+        ImageDirectory directory = store.open(agent, entry.name());
+        CheckpointFiles files = directory.checkpointFiles();
+        files.removeDrafts();
+        if (store.list(entry.jobId()).stream()
+                .noneMatch(found -> found.name().equals(entry.name())
+                        && found.label().filter(this::isCurrent).isPresent())) {
+            throw new JobRefused(Obstacle.BUSY, "job " + entry.jobId() + " has just got another checkpoint; try again");
+        }
+        files.createLogDirectory();
+        Optional<CheckpointFiles.Crash> crash = files.crashIn(label.job().epoch());
+        List<Reason> warnings = new ArrayList<>();
+        if (crash.isPresent()) {
+            warnings.addAll(rollBack(files, crash.get(), acceptsChangedFiles, progress));
+            context.reached(JobFaultPoint.JOB_ROLLED_BACK);
+        }
+        StoredJob.Checkpoint facts = new StoredJob.Checkpoint(
+                label.imageNumber(),
+                CheckpointFiles.firstNumberIn(next.epoch()),
+                store.rules().lease().toMillis(),
+                label.checkpoint().stream()
+                                .mapToInt(StoredJob.Checkpoint::restarts)
+                                .sum()
+                        + (crash.isPresent() ? 1 : 0));
+        directory.writeLabel(
+                label.continuedAs(next, context.self(), facts), store.keys().current());
+        files.removeUnused(facts);
+        return warnings;
+    }
+
+    private boolean isCurrent(StoredJob found) {
+        return found.checkpoint().equals(label.checkpoint());
+    }
+
+    private List<Reason> rollBack(
+            CheckpointFiles files, CheckpointFiles.Crash crash, boolean acceptsChangedFiles, MoveProgress progress)
+            throws IOException {
+        long firstLog = label.checkpoint().getFirst().firstLog();
+        Rollback.Options options = new Rollback.Options(
+                crash.leaseEndMillis(),
+                path -> !crash.isNodeOff() && FileCalls.mayBeStale(agent, path),
+                acceptsChangedFiles);
+        String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
+        try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options)) {
+            List<String> conflicts = rollback.undo(
+                    files.logs().stream().filter(number -> number >= firstLog).toList(), progress::requireWanted);
+            Reason restart = Obstacle.RESTART.warning("the job has died on " + label.node()
+                    + ", and continues from its checkpoint of "
+                    + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS)
+                    + "; it repeats at most "
+                    + Math.ceilDiv(Math.max(0, crash.leaseEndMillis() - label.storedMillis()), 1_000) + " s of work"
+                    + (rollback.keepRemoved(kept) ? ", whose files stay in " + kept + " for 7 days" : ""));
+            return conflicts.isEmpty()
+                    ? List.of(restart)
+                    : List.of(
+                            restart,
+                            Obstacle.CHANGED_FILE.warning(
+                                    "the rollback is incomplete: " + JobFindings.some(conflicts)));
+        }
+    }
+}

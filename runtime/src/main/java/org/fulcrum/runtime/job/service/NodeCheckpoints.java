@@ -1,0 +1,238 @@
+package org.fulcrum.runtime.job.service;
+
+import java.io.IOException;
+import java.io.ObjectInputFilter.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.CheckpointDestination;
+import org.fulcrum.runtime.job.move.Handovers;
+import org.fulcrum.runtime.job.move.JobCheckpoints;
+import org.fulcrum.runtime.job.move.JobContext;
+import org.fulcrum.runtime.job.move.JobMove;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.JobPreflight;
+import org.fulcrum.runtime.job.move.JobProtection;
+import org.fulcrum.runtime.job.move.MoveRecord;
+import org.fulcrum.runtime.job.move.MoveRecords;
+import org.fulcrum.runtime.job.protection.Guard;
+import org.fulcrum.runtime.job.protection.GuardRecord;
+import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The checkpoints of protected jobs, as a real node handles them. */
+record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords records, JobTurns turns)
+        implements JobCheckpoints {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCheckpoints.class);
+    private static final Duration ROLLED_BACK_LIFETIME = Duration.ofDays(7);
+    private static final JobMoves.Options OPTIONS =
+            new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.ORDER);
+
+    @Override
+    public MoveResult take(Job job) {
+        if (!turns.beginCheckpoint(job.id())) {
+            return refused(Obstacle.BUSY, "job " + job.id() + " is moving; try again later");
+        }
+        try {
+            Optional<GuardRecord> guard = context.guards().recordOf(job);
+            return guard.isPresent()
+                    ? write(job, guard.get())
+                    : refused(
+                            Obstacle.UNPROTECTED,
+                            "job " + job.id() + " is not protected; start it with `fulcrum run --protect`");
+        } catch (JobRefused e) {
+            return new MoveResult.Refused(List.of(e.reason()));
+        } catch (IOException | OperatorException | RuntimeException e) {
+            LOG.debug("a checkpoint of job {} has failed", job.id(), e);
+            return refused(Obstacle.STORAGE, Failures.describe(e));
+        } finally {
+            turns.endCheckpoint(job.id());
+        }
+    }
+
+    private static MoveResult refused(Obstacle kind, String text) {
+        return new MoveResult.Refused(List.of(kind.blocker(text)));
+    }
+
+    private MoveResult write(Job job, GuardRecord guard) throws IOException, OperatorException {
+        MoveProgress progress = new MoveProgress(
+                0,
+                new ProcessKey(context.self(), job.firstPid()),
+                context.self(),
+                Job.CHECKPOINT,
+                "",
+                context.activities().complete(OPTIONS.timing()),
+                () -> {});
+        try (CheckpointDestination destination = new CheckpointDestination(context, job, guard);
+                JobPreflight preflight = new JobPreflight(context, job, OPTIONS, Optional.of(destination))) {
+            MoveResult result = new JobMove(context, handovers, job, destination, preflight, progress).perform(_ -> {});
+            records.remove(destination.moveId());
+            if (result instanceof MoveResult.Moved moved) {
+                destination.complete();
+                MoveCost cost = progress.cost();
+                return new MoveResult.Moved(new MoveCost(
+                        cost.from(), cost.to(), moved.cost().bytes(), cost.totalMillis(), cost.frozenMillis()));
+            }
+            return result;
+        }
+    }
+
+    @Override
+    public Optional<Status> statusOf(Job job) {
+        return context.guards().recordOf(job).map(record -> {
+            Guard.State state = context.guards().connect(record).state();
+            return new Status(
+                    state.isProtected(),
+                    record.checkpointMillis(),
+                    record.checkpointBytes(),
+                    state.isProtected() ? "" : state.cause());
+        });
+    }
+
+    @Override
+    public boolean restarts(Job job) {
+        String moveId = records.arrivalOf(job).map(MoveRecord::moveId).orElse("");
+        try {
+            return context.store().list(job.id()).stream()
+                    .flatMap(entry -> entry.lease().stream())
+                    .noneMatch(lease -> lease.stage() == ImageLease.Stage.WITHDRAWN
+                            && lease.move().equals(moveId));
+        } catch (IOException silent) {
+            return true; // an outage of the storage is the usual cause of such a death
+        }
+    }
+
+    @Override
+    public boolean tendGuards() {
+        boolean hasEnded = false;
+        for (GuardRecord guard : context.guards().all()) {
+            Optional<MoveRecord> arrival =
+                    records.get(guard.moveId()).filter(record -> record.state() == JobHandover.RUNNING);
+            hasEnded |= !guard.keeper().isAlive();
+            if (guard.keeper().isAlive() && !guard.guard().isAlive() && arrival.isPresent()) {
+                try {
+                    new JobProtection(context).replaceGuard(arrival.get(), guard);
+                } catch (IOException | RuntimeException e) {
+                    LOG.debug("job {} still waits for a guard", guard.jobId(), e);
+                }
+            }
+        }
+        return hasEnded;
+    }
+
+    @Override
+    public void settle(List<StoreEntry> entries) throws IOException {
+        // The entries may be older than a job's arrival, so the directories of the guards are read again.
+        for (GuardRecord guard : context.guards().all()) {
+            if (!guard.keeper().isAlive()
+                    && records.get(guard.moveId())
+                            .filter(record -> !isOver(record))
+                            .isEmpty()) {
+                context.store().list(guard.jobId()).forEach(this::settle);
+                context.guards().remove(guard);
+            }
+        }
+        entries.forEach(this::settle);
+    }
+
+    /** The list of jobs must have seen the end, because it asks the lease. */
+    private boolean isOver(MoveRecord arrival) {
+        return arrival.state().isFinal()
+                && !arrival.copy().keeper().isAlive()
+                && context.home().runningJobs().stream()
+                        .noneMatch(job -> job.id().equals(arrival.job().id())
+                                && job.epoch() == arrival.job().epoch());
+    }
+
+    private void settle(StoreEntry entry) {
+        ImageLease lease = entry.lease().orElse(ImageLease.DRAFT);
+        MoveRecord arrival = records.get(lease.move())
+                .or(() -> entry.label()
+                        .filter(label -> !label.checkpoint().isEmpty())
+                        .flatMap(label -> records.arrivalOf(label.job())))
+                .filter(record -> record.job().isProtected()
+                                && record.job().firstPid() != 0
+                                && record.job().id().equals(entry.jobId())
+                        || lease.stage() == ImageLease.Stage.WITHDRAWN)
+                .filter(this::isOver)
+                .orElse(null);
+        boolean isOwn = arrival != null && lease.move().equals(arrival.moveId());
+        boolean hasRebooted = arrival != null
+                && arrival.state() == JobHandover.RUNNING
+                && !arrival.copy().boot().equals(ProcFs.currentBoot());
+        if (arrival == null
+                || !isOwn && (!hasRebooted || entry.hasNodeOff(arrival.job().epoch()))) {
+            return;
+        }
+        try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
+            ImageDirectory directory = context.store().open(agent, entry.name());
+            if (isOwn && lease.stage() == ImageLease.Stage.WITHDRAWN) {
+                directory.checkpointFiles().removeAll();
+                return;
+            }
+            if (hasRebooted) {
+                directory.checkpointFiles().noteNodeOff(arrival.job().epoch());
+            }
+            if (isOwn && lease.expires() && arrival.state() == JobHandover.RUNNING) {
+                boolean unusedStored = expire(entry, directory);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "cannot tidy the checkpoint {}, trying again later: {}",
+                    entry.name(),
+                    Failures.describe(e));
+        }
+    }
+
+    @Override
+    public boolean expire(StoreEntry entry) throws IOException {
+        try (UserAgent agent = context.agentOf(entry.user(), 0)) {
+            return expire(entry, context.store().open(agent, entry.name()));
+        }
+    }
+
+    /** Each renewal sets the time of the directory, by the clock of the file server. */
+    private static boolean expire(StoreEntry entry, ImageDirectory directory) {
+        StoredJob label = entry.label().orElseThrow();
+        if (!directory.lease().equals(entry.lease())) {
+            return false;
+        }
+        directory
+                .checkpointFiles()
+                .noteExpiry(
+                        label.job().epoch(),
+                        entry.changedMillis() + label.checkpoint().getFirst().leaseMillis());
+        return directory.change(entry.lease().orElseThrow(), ImageLease.STORED);
+    }
+
+    @Override
+    public void removeRolledBackFiles() throws IOException {
+        context.store()
+                .rolledBackBefore(System.currentTimeMillis() - ROLLED_BACK_LIFETIME.toMillis())
+                .forEach((path, owner) -> {
+                    try (UserAgent agent = context.agentOf(owner, 0)) {
+                        agent.removeTree(path);
+                    }
+                });
+    }
+}

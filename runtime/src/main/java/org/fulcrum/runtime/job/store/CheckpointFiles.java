@@ -1,0 +1,131 @@
+package org.fulcrum.runtime.job.store;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.sys.Kernel;
+
+/** The files that a protected job has in its {@link ImageDirectory}, besides the image, the label and the lease. */
+public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
+    /** The prefix of the directories, in the checkpoint directory, with what rollbacks have removed. */
+    public static final String ROLLED_BACK = "rolled-back-";
+
+    /** A node that is cut off must not create a file whose number a later home uses. */
+    private static final long NUMBERS_PER_EPOCH = 1_000_000_000;
+
+    /**
+     * What is known about the end of a job's last copy.
+     *
+     * @param leaseEndMillis the time, by the clock of the file server, after which the copy has not run
+     * @param isNodeOff whether its node has lost its memory since, so that no late writes can arrive
+     */
+    public record Crash(long leaseEndMillis, boolean isNodeOff) {}
+
+    /** Returns the directory of the undo logs. */
+    public String logDirectory() {
+        return directory.path() + "/undo";
+    }
+
+    /** Returns the number of the first undo log of a home. */
+    public static long firstNumberIn(long epoch) {
+        return epoch * NUMBERS_PER_EPOCH;
+    }
+
+    /** Creates the directory of the undo logs, unless it exists. */
+    public void createLogDirectory() {
+        long result = agent.call(Nr.MKDIR, logDirectory(), 0700);
+        Kernel.check(result == -Errno.EEXIST ? 0 : result, "creating " + logDirectory());
+    }
+
+    /** Returns the numbers of the undo logs, ascending. */
+    public List<Long> logs() {
+        Optional<FileStatus> unusedRefresh = FileStatus.fromServer(agent, logDirectory());
+        return agent.list(logDirectory()).stream()
+                .map(FileCalls::name)
+                .filter(name -> name.matches("[0-9]{1,18}"))
+                .map(Long::valueOf)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the number for the next checkpoint of a home. */
+    public long nextNumber(long epoch) {
+        return Math.max(
+                        firstNumberIn(epoch),
+                        logs().stream().mapToLong(Long::longValue).max().orElse(0))
+                + 1;
+    }
+
+    /** Removes the images and the undo logs that a label does not need. */
+    public void removeUnused(StoredJob.Checkpoint current) {
+        removeImagesBut(current.image());
+        for (String path : agent.list(logDirectory())) {
+            String number = FileCalls.name(path).split("\\.", 2)[0];
+            if (!number.matches("[0-9]{1,18}") || Long.parseLong(number) < current.firstLog()) {
+                agent.removeTree(path);
+            }
+        }
+        remove(name -> name.startsWith("expired.") || name.startsWith("off."));
+    }
+
+    private void removeImagesBut(long number) {
+        remove(name -> name.startsWith(ImageDirectory.IMAGE) && !name.equals(ImageDirectory.imageName(number)));
+    }
+
+    /** Removes the image of a checkpoint that has failed before its commit. */
+    public void removeImage(long number) {
+        remove(ImageDirectory.imageName(number)::equals);
+    }
+
+    /** Keeps the last home from committing a checkpoint. Its draft of a label exists before it checks its lease. */
+    public void removeDrafts() {
+        remove(name -> name.startsWith(ImageDirectory.LABEL + "."));
+    }
+
+    /**
+     * Removes the files of a job that has ended or left. The lease stays as long as the node of a hibernation needs it.
+     */
+    public void removeAll() {
+        remove(name -> !name.equals(ImageDirectory.UNCONFIRMED)
+                && ImageLease.parse(name).isEmpty());
+        if (!directory.names().contains(ImageDirectory.UNCONFIRMED)) {
+            directory.remove();
+        }
+    }
+
+    private void remove(Predicate<String> isMeant) {
+        directory.names().stream().filter(isMeant).forEach(name -> agent.removeTree(directory.path() + "/" + name));
+    }
+
+    /** Notes that the lease of a home has ended. */
+    public void noteExpiry(long epoch, long leaseEndMillis) {
+        note("expired." + epoch + "." + leaseEndMillis);
+    }
+
+    /** Notes that a home has been switched off since the job ran there. */
+    public void noteNodeOff(long epoch) {
+        note("off." + epoch);
+    }
+
+    private void note(String name) {
+        if (!directory.names().contains(name)) {
+            directory.writeFile(name, new byte[0]);
+        }
+    }
+
+    /** Returns the notes about a home; empty if its lease has not ended. */
+    public Optional<Crash> crashIn(long epoch) {
+        List<String> names = directory.names();
+        return names.stream()
+                .filter(name -> name.matches("expired\\." + epoch + "\\.[0-9]{1,18}"))
+                .map(name -> Long.valueOf(name.substring(name.lastIndexOf('.') + 1)))
+                .max(Long::compare)
+                .map(millis -> new Crash(millis, names.contains("off." + epoch)));
+    }
+}
