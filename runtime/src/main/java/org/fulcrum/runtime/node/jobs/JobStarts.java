@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -146,7 +147,10 @@ public final class JobStarts {
         int next = 1;
         while (next < words.size() && words.get(next).startsWith("-")) {
             String option = words.get(next);
-            next += option.equals("--home") || option.equals("--name") ? 2 : 1;
+            next += Set.of("--home", "--name", "--nodes", "--protect", "--protect-except")
+                            .contains(option)
+                    ? 2
+                    : 1;
             if (option.equals("--")) {
                 break;
             }

@@ -218,7 +218,8 @@ public final class StoreWatch implements AutoCloseable {
                                 label.resumesAutomatically() && !label.job().isOfSlurm() && !isStarting(label))
                         .isPresent()
                 && entry.lease()
-                        .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)
+                        .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED
+                                && !jobs.site().storingNodes().contains(lease.node()))
                         .isPresent()
                 && (retry == null || System.nanoTime() - retry.dueNanos >= 0);
     }
