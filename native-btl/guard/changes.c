@@ -167,7 +167,7 @@ void before_content(const struct target *target, int64_t from, int64_t to)
 	mode_t mode = target->status.st_mode;
 	struct file *file;
 
-	if (!undo_log_is_whole() || target->state < TARGET_PRESENT || !(S_ISREG(mode) || S_ISDIR(mode)) || is_new(target))
+	if (!undo_log_is_whole() || target->state < TARGET_PRESENT || S_ISLNK(mode) || is_new(target))
 		return;
 	file = file_of(&target->status);
 	if (target->state == TARGET_NAMELESS) {
@@ -175,11 +175,12 @@ void before_content(const struct target *target, int64_t from, int64_t to)
 			undo_log_give_up("it changes %s, which has another name", target->path);
 		return;
 	}
-	if (!file->has_status) {
+	/* A directory may have got the inode of a regular file, and so its entry. */
+	if (!file->has_status || !S_ISREG(mode)) {
 		/* A call for which the user lacks the right changes nothing. */
 		if (target->status.st_uid != geteuid() && access(target->path, W_OK) != 0)
 			return;
-		file->has_status = !S_ISDIR(mode);
+		file->has_status = S_ISREG(mode);
 		file->old_size = S_ISREG(mode) ? target->status.st_size : 0;
 		file->complete = blocks_for(file->old_size);
 		undo_log_add(UNDO_STATUS, target->path, &target->status, file->old_size, NULL, 0);
@@ -258,7 +259,7 @@ static bool save_file(const struct target *name, const char *place)
 		return true;
 	if (S_ISLNK(name->status.st_mode))
 		return readlink(name->path, text, sizeof(text) - 1) > 0 && symlink(text, place) == 0;
-	return S_ISREG(name->status.st_mode) && copy_content(name, place);
+	return S_ISREG(name->status.st_mode) ? copy_content(name, place) : mknod(place, name->status.st_mode, 0) == 0;
 }
 
 void before_removal(const struct target *name, bool is_directory)
@@ -285,21 +286,30 @@ void before_removal(const struct target *name, bool is_directory)
 	file_of(&name->status)->is_saved = true;
 }
 
+/* The log must have no saved link for a rename that fails, because the job would see the further link. */
+static bool can_rename(const struct target *from, const struct target *to, unsigned flags)
+{
+	bool replaces = to->status.st_mode != 0 && to->state != TARGET_ABSENT;
+
+	return from->state != TARGET_IGNORED && from->state != TARGET_ABSENT && from->status.st_mode != 0 &&
+	       to->state != TARGET_IGNORED && from->directory.st_dev == to->directory.st_dev && may_change_directory(from) &&
+	       (!replaces || ((flags & RENAME_NOREPLACE) == 0 && from->status.st_ino != to->status.st_ino));
+}
+
 void before_rename(const struct target *from, const struct target *to, unsigned flags)
 {
-	bool is_directory = S_ISDIR(from->status.st_mode), replaces = to->state == TARGET_PRESENT;
+	bool is_directory = S_ISDIR(from->status.st_mode);
 
-	if (!undo_log_is_whole() || from->state == TARGET_ABSENT || (replaces && (flags & RENAME_NOREPLACE) != 0))
+	if (!undo_log_is_whole() || (from->state == TARGET_EXEMPT && to->state == TARGET_EXEMPT) || !can_rename(from, to, flags))
 		return;
-	if ((flags & RENAME_EXCHANGE) != 0 && (replaces || from->state == TARGET_PRESENT)) {
-		undo_log_give_up("it exchanges %s with another file", replaces ? to->path : from->path);
-	} else if (from->state == TARGET_IGNORED) {
-		before_removal(to, false);
-		before_creation(to, false);
-	} else if (to->state == TARGET_IGNORED || from->status.st_dev != to->directory.st_dev) {
-		if (to->state == TARGET_IGNORED && !is_directory)
-			before_removal(from, false);
-	} else if (!replaces || from->status.st_ino != to->status.st_ino) {
+	if ((flags & RENAME_EXCHANGE) != 0) {
+		undo_log_give_up("it exchanges %s with another file", from->path);
+	} else if (from->state == TARGET_EXEMPT) {
+		before_removal(to, is_directory);
+		before_creation(to, is_directory);
+	} else if (to->state == TARGET_EXEMPT && !is_directory) {
+		before_removal(from, false);
+	} else {
 		before_removal(to, is_directory);
 		if (is_new(from)) {
 			before_creation(to, false);

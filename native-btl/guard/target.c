@@ -42,7 +42,7 @@ static bool is_ignored(const char *path)
 	for (long i = 0; i < ignored_count; i++, word += strlen(word) + 1)
 		if (strncmp(path, word, strlen(word)) == 0 && (path[strlen(word)] == '/' || path[strlen(word)] == '\0'))
 			return true;
-	return *path != '/';
+	return false;
 }
 
 static bool is_on(int fd, long type)
@@ -125,7 +125,7 @@ static void complete(struct target *target, int opened, const struct stat *expec
 		undo_log_give_up("it changes %s, which is another file outside of its container", target->path);
 }
 
-/* Returns false if the file is ignored. */
+/* Returns false unless the descriptor is a regular file or a directory that has a name. */
 static bool find_path(struct target *target, int fd, struct stat *status)
 {
 	char link[32];
@@ -137,7 +137,7 @@ static bool find_path(struct target *target, int fd, struct stat *status)
 		undo_log_give_up("it changes a file whose path is too long");
 		return false;
 	}
-	return !is_ignored(target->path);
+	return *target->path == '/';
 }
 
 /* Takes over the descriptor. */
@@ -145,7 +145,7 @@ static void find_open_file(struct target *target, int fd)
 {
 	struct stat status, named;
 
-	if (find_path(target, fd, &status)) {
+	if (find_path(target, fd, &status) && !is_ignored(target->path)) {
 		char *mark = target->path + strlen(target->path) - strlen(deleted_mark);
 
 		target->status = status;
@@ -182,14 +182,16 @@ void target_of_link(struct target *target, pid_t tid, const char *link)
 
 static void find_name(struct target *target, int directory, const char *name)
 {
-	struct stat status;
-
-	target->is_pipe = fstatat(directory, name, &status, AT_SYMLINK_NOFOLLOW) == 0 && S_ISFIFO(status.st_mode);
-	if (strlen(name) > NAME_MAX || !find_path(target, directory, &status))
+	if (fstatat(directory, name, &target->status, AT_SYMLINK_NOFOLLOW) != 0)
+		target->status = (struct stat){0};
+	target->is_pipe = S_ISFIFO(target->status.st_mode);
+	if (strlen(name) > NAME_MAX || !find_path(target, directory, &target->directory))
 		return;
 	strcat(strcat(target->path, target->path[1] == '\0' ? "" : "/"), name);
-	if (!is_ignored(target->path))
-		complete(target, directory, &status, true);
+	if (is_ignored(target->path))
+		target->state = TARGET_EXEMPT;
+	else
+		complete(target, directory, &(struct stat){.st_dev = target->directory.st_dev, .st_ino = target->directory.st_ino}, true);
 }
 
 static int replace(int old, int new)

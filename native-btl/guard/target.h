@@ -9,7 +9,8 @@
 
 struct target {
 	enum {
-		TARGET_IGNORED, /* a scratch file, a device, or a path for which the call fails */
+		TARGET_IGNORED, /* an open file that the log leaves out, or a path for which the call fails */
+		TARGET_EXEMPT,	/* a name that the log leaves out; its status is 0 if it is free */
 		TARGET_ABSENT,	/* a free name */
 		TARGET_PRESENT,
 		TARGET_NAMELESS /* an open file whose name was removed */

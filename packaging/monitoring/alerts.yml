@@ -55,6 +55,14 @@ groups:
           summary: "{{ $labels.instance }} sees a job that has been stored for more than 30 days."
           description: "`fulcrum jobs --state stored` names the jobs. Resume them, or end them with `fulcrum kill`."
 
+      - alert: FulcrumJobUnprotected
+        expr: fulcrum_jobs_protected_overdue > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a protected job that has got no usable checkpoint for three intervals."
+          description: "`fulcrum jobs` names the job and the cause."
+
       - alert: FulcrumNodeNotResponding
         expr: fulcrum_nodes_not_responding > 0
         for: 30s

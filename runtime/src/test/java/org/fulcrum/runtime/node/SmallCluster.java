@@ -21,6 +21,7 @@ import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.input.InvalidLineException;
+import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
@@ -127,6 +128,7 @@ public final class SmallCluster implements AutoCloseable {
                 false,
                 Optional.empty(),
                 Optional.empty(),
+                JobStore.Rules.DEFAULT,
                 SlurmRules.DEFAULT,
                 NodeConfig.RebootRules.DEFAULT);
         Node node = Node.start(

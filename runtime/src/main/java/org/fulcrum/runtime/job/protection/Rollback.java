@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.protection;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_END;
 import static org.fulcrum.runtime.abi.OpenFlags.NAME_MAX;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IALLUGO;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rollback implements AutoCloseable {
     private final UserAgent agent;
-    private final UserFiles files;
+    private final RollbackFiles files;
     private final String logDirectory;
     private final String removed;
     private final Options options;
@@ -71,7 +72,7 @@ public final class Rollback implements AutoCloseable {
         this.agent = agent;
         this.logDirectory = logDirectory;
         this.options = options;
-        files = new UserFiles(agent);
+        files = new RollbackFiles(agent);
         removed = logDirectory + "/" + firstLog + ".removed";
         progress = new RollbackProgress(agent, logDirectory + "/" + firstLog + ".progress");
     }
@@ -259,10 +260,10 @@ public final class Rollback implements AutoCloseable {
         checkWriters(path, file);
         if (!options.mayGetLateWrites.test(path)) {
             progress.claim(recorded, file.inode());
-        } else if (files.isDatabase(path)) {
+        } else if (files.isDatabase(path) || agent.call(Nr.ACCESS, FileCalls.parent(path), W_OK) != 0) {
             conflict(
                     path,
-                    "is a database of SQLite, to which the job's last node may still write until it has rebooted");
+                    "cannot be replaced by a copy, and the job's last node may write to it until that node has rebooted");
             progress.claim(recorded, file.inode());
         } else {
             replaceByCopy(path, path, recorded);
@@ -313,7 +314,7 @@ public final class Rollback implements AutoCloseable {
     }
 
     private void restoreStatus(UndoRecord record) throws JobRefused {
-        if ((record.mode() & S_IFMT) == S_IFDIR) {
+        if ((record.mode() & S_IFMT) != S_IFREG) {
             if (leadsTo(record.path(), record.inode())) {
                 agent.call(Nr.CHMOD, record.path(), record.mode() & S_IALLUGO);
             }

@@ -16,12 +16,12 @@ final class GuardedProcesses {
                         && ProcFs.status(ancestor, "Seccomp_filters").equals(filters));
     }
 
-    /** A guard ends its tracing before each freeze. */
+    /** Also returns true if the tracing or the process has just ended. A guard ends its tracing before each freeze. */
     static boolean isTracedByGuard(int pid) {
         return ProcFs.status(pid, "TracerPid")
                 .map(Integer::parseInt)
-                .filter(tracer -> tracer == 0 || hasName(tracer, "fulcrum-guard"))
-                .isPresent();
+                .filter(tracer -> tracer != 0 && !hasName(tracer, "fulcrum-guard"))
+                .isEmpty();
     }
 
     private static boolean hasName(int pid, String name) {

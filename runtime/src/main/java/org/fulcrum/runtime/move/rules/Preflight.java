@@ -74,7 +74,9 @@ public final class Preflight {
             return new Findings(List.of(), 0);
         }
         checkState(pid, reasons);
-        if (!reasons.isEmpty() && GuardedProcesses.hasOnlyFilterOfKeeper(pid)) {
+        if (!reasons.isEmpty()
+                && (GuardedProcesses.hasOnlyFilterOfKeeper(pid)
+                        || ProcFs.startTime(pid).isEmpty())) {
             reasons.removeIf(reason -> Finding.OWN_FILTER.causes(reason)
                     || Finding.TRACED.causes(reason) && GuardedProcesses.isTracedByGuard(pid));
         }

@@ -19,6 +19,12 @@ record JobMeters(NodeJobs jobs) {
         FunctionCounter.builder("fulcrum.jobs.lost", jobs.events(), JobEvents::losses)
                 .description("Jobs that have died with this machine or with their keeper.")
                 .register(registry);
+        Gauge.builder("fulcrum.jobs.protected", jobs.protection()::count)
+                .description("Protected jobs whose home is this node.")
+                .register(registry);
+        Gauge.builder("fulcrum.jobs.protected.overdue", jobs.protection()::countOverdue)
+                .description("Those of them that have got no usable checkpoint for three intervals.")
+                .register(registry);
         Gauge.builder("fulcrum.jobs.stored", jobs.storeWatch()::count)
                 .description("Jobs in the checkpoint directory; equal on all nodes of a site.")
                 .register(registry);

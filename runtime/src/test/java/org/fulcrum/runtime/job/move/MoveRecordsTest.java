@@ -53,7 +53,8 @@ class MoveRecordsTest {
                         List.of(new ScratchEntry("/tmp/a", S_IFREG, 1, 2, "", "", 0, 0, List.of())),
                         List.of(),
                         "",
-                        List.of()),
+                        List.of(),
+                        "boot"),
                 "");
     }
 

@@ -23,6 +23,7 @@ import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
+import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OutageTimeouts;
@@ -80,6 +81,8 @@ class ConfigFileTest {
                 "record.directory=/var/x",
                 "checkpoint.directory=/shared/c",
                 "checkpoint.key=/etc/c",
+                "checkpoint.lease=1m",
+                "checkpoint.copy.limit=2 GiB",
                 "slurm.follow=reboot,drain",
                 "slurm.total.time=7-00:00",
                 "slurm.movable=long, mpi",
@@ -129,6 +132,7 @@ class ConfigFileTest {
                         false,
                         Optional.of(Path.of("/shared/c")),
                         Optional.of(Path.of("/etc/c")),
+                        new JobStore.Rules(Duration.ofMinutes(1), 2L << 30),
                         new SlurmRules(true, true, Duration.ofDays(7), Set.of("long", "mpi")),
                         new NodeConfig.RebootRules("systemctl reboot", "nhc -t 9", Duration.ofMinutes(5))),
                 config);
@@ -164,6 +168,7 @@ class ConfigFileTest {
                 false,
                 Optional.empty(),
                 Optional.empty(),
+                JobStore.Rules.DEFAULT,
                 SlurmRules.DEFAULT,
                 NodeConfig.RebootRules.DEFAULT);
         assertEquals(expected, config);

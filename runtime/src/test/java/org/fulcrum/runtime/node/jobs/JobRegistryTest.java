@@ -56,7 +56,20 @@ class JobRegistryTest {
     }
 
     private List<JobRow> rows(Job job, Caller reader, boolean isViewer) {
-        return new JobListing("n1", registry, moves, List::of, _ -> AwayUsage.NONE, _ -> Optional.empty())
+        return new JobListing(
+                        "n1",
+                        registry,
+                        moves,
+                        List::of,
+                        _ -> AwayUsage.NONE,
+                        _ -> Optional.empty(),
+                        new ProtectedJobs(
+                                registry,
+                                moves,
+                                () -> {
+                                    throw new UnsupportedOperationException("no job is stored");
+                                },
+                                () -> {}))
                 .rows(job.id(), new Visibility(reader, isViewer));
     }
 

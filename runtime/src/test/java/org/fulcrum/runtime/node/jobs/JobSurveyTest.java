@@ -32,7 +32,8 @@ class JobSurveyTest {
                 null,
                 report,
                 null,
-                List.of());
+                List.of(),
+                null);
     }
 
     private static JobRow merged(int status, String returnState) {

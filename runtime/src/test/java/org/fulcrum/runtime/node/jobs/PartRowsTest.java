@@ -39,7 +39,8 @@ class PartRowsTest {
                 null,
                 null,
                 null,
-                JobRow.partsOf(job));
+                JobRow.partsOf(job),
+                null);
     }
 
     @ParameterizedTest

@@ -40,6 +40,7 @@ public final class PartSamples {
                 null,
                 null,
                 state.equals(JobRow.STORED) ? new JobRow.Stored(time, "n1", 1, false, "") : null,
-                JobRow.partsOf(job));
+                JobRow.partsOf(job),
+                null);
     }
 }

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobStorage;
@@ -41,6 +42,11 @@ public final class ScriptedJobMoves implements JobMoves {
     @Override
     public void start(JobHome home) {
         onLeft = home::left;
+    }
+
+    @Override
+    public JobCheckpoints checkpoints() {
+        throw new UnsupportedOperationException("the script protects no job");
     }
 
     @Override

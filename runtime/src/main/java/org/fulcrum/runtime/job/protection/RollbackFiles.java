@@ -27,7 +27,7 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
 
 /** The steps of a rollback that need several calls. All of them have the rights of the job's user. */
-record UserFiles(UserAgent agent) {
+record RollbackFiles(UserAgent agent) {
     /** One call must end within the timeout of an agent. */
     private static final long PART_BYTES = 64L << 20;
 
@@ -65,9 +65,7 @@ record UserFiles(UserAgent agent) {
         agent.call(Nr.CLOSE, fd);
     }
 
-    /**
-     * Copies a regular file or a symbolic link, and replaces an incomplete earlier copy. Other files have no content.
-     */
+    /** Copies a file that is no directory, and replaces an incomplete earlier copy. */
     void copy(String from, String to) {
         FileStatus source = status(from).orElseThrow(() -> new KernelException("copying " + from, Errno.ENOENT));
         agent.call(Nr.UNLINK, to);
@@ -79,6 +77,8 @@ record UserFiles(UserAgent agent) {
             agent.call(Nr.CLOSE, fd);
             agent.call(Nr.CHOWN, to, -1, source.gid());
             setStatus(to, source.mode(), source.modifiedNanos());
+        } else {
+            agent.require("creating " + to, Nr.MKNOD, to, source.mode(), 0);
         }
     }
 

@@ -1,0 +1,208 @@
+package org.fulcrum.lab.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.SharedLab;
+import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.ToleratesLoad;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Lets the nodes, runtimes, keepers and guards of protected jobs fail. Each job must count every step once. */
+@ToleratesLoad
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("lab")
+@Tag("runtime.job")
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ProtectedJobsTest {
+    private static final String NAME = "t-protected";
+
+    /** Step N waits for the file goN, which the job does not change. */
+    private static final String SCRIPT =
+            "echo 0 >sum; touch ready; for i in 1 2; do until [ -e go$i ]; do sleep 0.05; done; echo $(($(<sum) + i)) >next; mv next sum; mkdir step$i; echo $i; done; until [ -e go ]; do sleep 0.05; done; hostname >>ends; exit 5";
+
+    private final Lab lab = Lab.up(NAME, 3);
+    private final Path store = lab.stateDirectory().resolve("checkpoints").resolve(NAME);
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
+    /** Returns a job that has made its first step before its checkpoint, and its second one after it. */
+    private ScriptJob start() throws IOException {
+        ScriptJob job = new ScriptJob(lab, "here --protect 1h", "exec $JOB >out 2>&1", SCRIPT);
+        step(job, 1);
+        job.order("checkpoint").requireSuccess();
+        step(job, 2);
+        return job;
+    }
+
+    private static void step(ScriptJob job, int number) throws IOException {
+        Files.writeString(job.file("go" + number), "");
+        Waits.until(
+                "step " + number,
+                ScriptJob.TIMEOUT,
+                () -> job.text("out").endsWith(Integer.toString(number)),
+                () -> job.text("out"));
+    }
+
+    private JsonObject row(ScriptJob job) {
+        return lab.json("n3", "jobs", job.id()).getAsJsonArray().get(0).getAsJsonObject();
+    }
+
+    private void awaitProtected(ScriptJob job, long epoch) {
+        Waits.until(
+                "the job is protected in epoch " + epoch,
+                ScriptJob.TIMEOUT,
+                () -> {
+                    JsonObject row = row(job);
+                    return row.get("epoch").getAsLong() >= epoch
+                            && row.get("state").getAsString().equals("running")
+                            && row.get("checkpoint").isJsonObject();
+                },
+                () -> row(job));
+    }
+
+    private void assertRanOnce(ScriptJob job) throws IOException {
+        job.resume();
+        assertEquals(5, job.order("wait").status(), () -> job.text("out"));
+        assertEquals(
+                List.of("1\n2", "3", 1L),
+                List.of(
+                        job.text("out"),
+                        job.text("sum"),
+                        job.text("ends").lines().count()));
+        Waits.until(
+                "the checkpoint is gone",
+                ScriptJob.TIMEOUT,
+                () -> Stream.of(Objects.requireNonNull(store.toFile().list()))
+                        .noneMatch(name -> name.startsWith(job.id())));
+    }
+
+    private void signal(ScriptJob job, String signal, String program) {
+        lab.exec(row(job).get("home").getAsString(), "pkill", "-" + signal, "--oldest", "--exact", program)
+                .requireSuccess();
+    }
+
+    @Test
+    void jobRestartsAfterTheDeathOfItsKeeper() throws IOException {
+        try (ScriptJob job = start()) {
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            assertRanOnce(job);
+            assertEquals(5, job.callerResult().status());
+        }
+    }
+
+    @Test
+    void jobWithAPipeOfItsCallerReportsThatItIsUnprotected() throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "$JOB 2>err | cat", ScriptJob.PAUSE)) {
+            assertTrue(job.text("err").contains("it is unprotected: it uses a terminal, pipe"), job.text("err"));
+            assertTrue(row(job).get("checkpoint").isJsonNull());
+            assertEquals(0, job.finish().status());
+        }
+    }
+
+    @SecondTier
+    @Test
+    void jobRestartsAfterACutInPower() throws IOException {
+        try (ScriptJob job = start()) {
+            lab.off("n1");
+            awaitProtected(job, 3);
+            lab.on("n1");
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @Test
+    void jobRestartsAfterACutInThePowerOfAllNodes() throws IOException {
+        try (ScriptJob job = start()) {
+            SharedLab.NODES.forEach(lab::off);
+            SharedLab.NODES.forEach(lab::on);
+            assertRanOnce(job);
+        }
+    }
+
+    /** A stopped guard stands for storage that does not answer. No runtime helps the keeper. */
+    @SecondTier
+    @Test
+    void copyEndsWithItsLeaseBeforeAnotherOneStarts() throws IOException {
+        try (ScriptJob job = start()) {
+            NodeRuntime runtime = new NodeRuntime(lab, "n1");
+            signal(job, "STOP", "fulcrum-guard");
+            runtime.kill();
+            awaitProtected(job, 3);
+            assertEquals(
+                    1,
+                    lab.exec("n1", "pgrep", "--exact", "--full", "bash job.sh").status());
+            lab.exec("n1", "pkill", "-CONT", "--exact", "fulcrum-guard").requireSuccess();
+            runtime.restartAfterEnd(SharedLab.NODES);
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @Test
+    void jobGetsANewGuardAndACheckpoint() throws IOException {
+        try (ScriptJob job = start()) {
+            signal(job, "KILL", "fulcrum-guard");
+            Waits.until(
+                    "the job is unprotected",
+                    ScriptJob.TIMEOUT,
+                    () -> row(job).get("detail").getAsString().contains("its guard was killed"));
+            job.order("checkpoint").requireSuccess();
+            awaitProtected(job, 2);
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @Test
+    void jobStaysProtectedAfterAMoveAndAHibernation() throws IOException {
+        try (ScriptJob job = start()) {
+            job.moveTo("n2");
+            awaitProtected(job, 3);
+            job.order("hibernate").requireSuccess();
+            job.order("resume", "n2").requireSuccess();
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 5);
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @EnumSource(names = {"JOB_FROZEN", "JOB_SENT", "JOB_CHECKPOINT_WRITTEN"})
+    void previousCheckpointCountsIfTheRuntimeDiesInTheNextOne(JobFaultPoint point) throws IOException {
+        try (ScriptJob job = start()) {
+            NodeRuntime runtime = new NodeRuntime(lab, "n1");
+            runtime.setFaultPoint(point.name(), "kill");
+            assertNotEquals(0, job.order("checkpoint").status());
+            runtime.restartAfterEnd(SharedLab.NODES);
+            awaitProtected(job, 2);
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            assertRanOnce(job);
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package org.fulcrum.runtime.job.protection;
+
+import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.testing.TestRun;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Lets a real program change files below a guard, and rolls the changes back. Needs root, but no node. */
+@Tag("lab")
+@Timeout(300)
+class RollbackTest {
+    private static final Rollback.Options PLAIN = new Rollback.Options(Long.MAX_VALUE, _ -> false, false);
+
+    static LongStream seeds() {
+        return new Random(TestRun.seed()).longs(TestRun.quickOrFull(8, 120), 0, Integer.MAX_VALUE);
+    }
+
+    /** The crash may come between a log and the commit of its checkpoint. Further crashes interrupt the rollback. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void randomChangesAreUndone(long seed, @TempDir Path base) throws IOException {
+        Random random = new Random(seed);
+        Path storage = random.nextBoolean() ? base : Files.createTempDirectory(Path.of("/dev/shm"), "rollback");
+        boolean replacesFiles = random.nextBoolean();
+        try (GuardedProgram program = new GuardedProgram(base, storage)) {
+            program.run("changes.run(" + seed + ", 300)");
+            SortedMap<String, String> expected = program.tree();
+            long first = program.checkpoint();
+            for (int logs = random.nextInt(3); logs > 0; logs--) {
+                program.run("changes.run(" + random.nextInt() + ", 100)");
+                program.checkpoint();
+            }
+            program.run("changes.run(" + random.nextInt() + ", 100)");
+            program.start("changes.run(" + random.nextInt() + ", 300)");
+            LockSupport.parkNanos(random.nextLong(30_000_000));
+            program.crash();
+            assertEquals(new Guard.State(true, ""), program.guard.state());
+            assertNotEquals(expected, program.tree());
+            boolean isDone = false;
+            while (!isDone) {
+                try {
+                    isDone = program.rollBack(
+                                    first,
+                                    new Rollback.Options(
+                                            Long.MAX_VALUE,
+                                            path -> replacesFiles
+                                                    && program.agent.call(Nr.ACCESS, FileCalls.parent(path), W_OK) == 0,
+                                            false),
+                                    () -> {
+                                        if (random.nextInt(40) == 0) {
+                                            throw new InterruptedIOException();
+                                        }
+                                    })
+                            .isEmpty();
+                } catch (InterruptedIOException crash) {
+                    // The next node continues.
+                }
+            }
+            assertEquals(expected, program.tree());
+        } finally {
+            if (!storage.equals(base)) {
+                remove(storage);
+            }
+        }
+    }
+
+    private static void remove(Path directory) throws IOException {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            for (Path path : paths.toList().reversed()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    @Test
+    void rollbackKeepsWhatItRemovesAndLeavesOtherFilesAlone(@TempDir Path base) throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("log = open('log', 'a', 1); print('old', file=log)");
+            long first = program.checkpoint();
+            program.run("print('late', file=log); print('new', file=open('new', 'w'))");
+            Files.writeString(program.work.resolve("other"), "of another job");
+            program.crash();
+            assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}));
+            assertEquals(Set.of("", "log", "other"), program.tree().keySet());
+            assertEquals(Set.of("late\n", "new\n"), Set.copyOf(program.removed(first)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"log, has changed after", "results/other, is in a directory"})
+    void fileOfAnotherWriterStopsTheRollback(String name, String cause, @TempDir Path base) throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("log = open('log', 'a', 1)");
+            long first = program.checkpoint();
+            program.run("os.mkdir('results'); print('own', file=log)");
+            program.crash();
+            long end = System.currentTimeMillis();
+            LockSupport.parkNanos(50_000_000);
+            Path file = Files.writeString(
+                    program.work.resolve(name), "other", StandardOpenOption.APPEND, StandardOpenOption.CREATE);
+            String refusal = assertThrows(
+                            JobRefused.class,
+                            () -> program.rollBack(first, new Rollback.Options(end, _ -> false, false), () -> {}))
+                    .reason()
+                    .text();
+            assertTrue(
+                    refusal.contains(file + " " + cause)
+                            && Files.readString(file).endsWith("other"),
+                    refusal);
+            assertEquals(
+                    1,
+                    program.rollBack(first, new Rollback.Options(end, _ -> false, true), () -> {})
+                            .size());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "open('large', 'r+') | exceeds checkpoint.copy.limit",
+                "changes.libc.syscall(206, 1, bytes(8)) | native AIO",
+                "changes.libc.renameat2(-100, b'small', -100, b'large', 2) | it exchanges"
+            })
+    void changeOutsideOfTheGuaranteeWithdrawsTheCheckpoint(String statement, String cause, @TempDir Path base)
+            throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("open('small', 'w').close(); open('large', 'w').truncate(" + 2 * GuardedProgram.COPY_LIMIT_BYTES
+                    + ")");
+            program.checkpoint();
+            program.run(statement);
+            Guard.State state = program.guard.state();
+            assertTrue(
+                    !state.isProtected() && state.cause().contains(cause) && !program.guard.protect(), state::toString);
+            assertTrue(Files.exists(base.resolve("store/lease.withdrawn.m.n1")));
+        }
+    }
+
+    /** Python's handlers lack SA_RESTART, and Python does not repeat these calls. */
+    @Test
+    void signalsInterruptOnlyTheCallsThatTheyInterruptWithoutAGuard(@TempDir Path base) throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.checkpoint();
+            program.run("""
+                    import signal
+                    signal.signal(signal.SIGALRM, lambda *_: None)
+                    signal.setitimer(signal.ITIMER_REAL, 0.0005, 0.0005)
+                    open('a', 'w').close()
+                    for _ in range(3000): os.rename('a', 'b'); os.rename('b', 'a')
+                    os.mkfifo('pipe')
+                    signal.setitimer(signal.ITIMER_REAL, 0.1, 0.1)
+                    assert changes.libc.open(b'pipe', os.O_WRONLY) == -1
+                    """);
+        }
+    }
+}
