@@ -23,7 +23,7 @@
 #include "tracer.h"
 #include "undo_log.h"
 
-enum { FIXED_WORDS = 5, ORDER_BYTES = 256 };
+enum { FIXED_WORDS = 5, ORDER_BYTES = 4200 };
 
 /* SECCOMP_IOCTL_NOTIF_SET_FLAGS and SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP of Linux 6.6. */
 #define SET_FLAGS _IOW('!', 4, uint64_t)
@@ -94,6 +94,8 @@ static bool carry_out(const char *verb, const char *argument)
 		first_process = (int)syscall(SYS_pidfd_open, atoi(argument), 0);
 	pthread_mutex_lock(&lock);
 	has_started = first_process >= 0; /* until then, the runtime builds the job */
+	if (strcmp(verb, "ignore") == 0)
+		target_ignore(argument);
 	if (strcmp(verb, "begin") == 0 && !has_ended)
 		begin_log(argument);
 	if (strcmp(verb, "protect") == 0 && undo_log_is_whole())
@@ -160,7 +162,8 @@ void guard_run(char *words, long count)
 	lease = next_word(&words);
 	lease_start(directory, lease, atol(next_word(&words)), state);
 	copy_limit = atoll(next_word(&words));
-	target_ignore(words, count - FIXED_WORDS);
+	while (count-- > FIXED_WORDS)
+		target_ignore(next_word(&words));
 	tracer_start(keeper);
 	if (pthread_create(&thread, NULL, serve_calls, NULL) != 0)
 		_exit(EX_OSERR);

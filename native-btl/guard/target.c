@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "target.h"
 
+#include <argz.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -19,8 +20,8 @@
 enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1 };
 
 static const char deleted_mark[] = " (deleted)";
-static const char *ignored;
-static long ignored_count;
+static char *ignored;
+static size_t ignored_bytes;
 
 /* Paths instead of descriptors, so that the guard keeps no file system busy. */
 static struct file_systems {
@@ -29,17 +30,15 @@ static struct file_systems {
 	char directory[PATH_MAX];
 } *file_systems;
 
-void target_ignore(const char *words, long count)
+void target_ignore(const char *path)
 {
-	ignored = words;
-	ignored_count = count;
+	if (argz_add(&ignored, &ignored_bytes, path) != 0)
+		_exit(EX_OSERR);
 }
 
 static bool is_ignored(const char *path)
 {
-	const char *word = ignored;
-
-	for (long i = 0; i < ignored_count; i++, word += strlen(word) + 1)
+	for (const char *word = ignored; word != NULL; word = argz_next(ignored, ignored_bytes, word))
 		if (strncmp(path, word, strlen(word)) == 0 && (path[strlen(word)] == '/' || path[strlen(word)] == '\0'))
 			return true;
 	return false;

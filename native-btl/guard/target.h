@@ -21,8 +21,8 @@ struct target {
 	struct stat directory; /* unknown for a nameless file */
 };
 
-/* Sets the paths whose files are ignored, as `count` words that end with zero bytes. */
-void target_ignore(const char *words, long count);
+/* Leaves out a path, with all files below it. */
+void target_ignore(const char *path);
 
 /* Finds the file behind a link in /proc/TID, such as "fd/3". */
 void target_of_link(struct target *target, pid_t tid, const char *link);

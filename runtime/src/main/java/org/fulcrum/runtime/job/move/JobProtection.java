@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.job.move;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 
 /** The steps that a protected job adds to its moves. They do nothing for other jobs. */
@@ -26,7 +24,7 @@ public record JobProtection(JobContext context) {
     private static final List<String> KERNEL_DIRECTORIES = List.of("/dev", "/proc", "/sys");
 
     /** A job from storage keeps the directory of its image. Any other job gets a directory without a checkpoint. */
-    static String imageOf(MoveRecord arrival) {
+    public static String imageOf(MoveRecord arrival) {
         return arrival.image().isEmpty() ? arrival.moveId() : arrival.image();
     }
 
@@ -50,7 +48,6 @@ public record JobProtection(JobContext context) {
         JobStore store = context.store();
         List<String> ignored = Stream.of(
                         KERNEL_DIRECTORIES,
-                        List.copyOf(privateDirectories(arrival)),
                         arrival.job().protection().getFirst().exceptions())
                 .flatMap(List::stream)
                 .toList();
@@ -62,11 +59,13 @@ public record JobProtection(JobContext context) {
                 ignored);
     }
 
-    /** A scratch directory on a network is shared, so the image lacks its files. */
-    private List<String> privateDirectories(MoveRecord arrival) {
-        return context.home().scratchDirectories().stream()
-                .filter(path -> !FileCalls.isOnNetwork(RUNTIME, path))
-                .toList();
+    /**
+     * The image has the files of the job's private directories. A scratch directory that nodes share needs the undo
+     * log.
+     */
+    private void watch(Guard guard, MoveRecord arrival) {
+        arrival.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
+        guard.watch(arrival.job().firstPid());
     }
 
     /** Returns a descriptor of the runtime from which the keeper of a new copy reads its deadline. */
@@ -98,7 +97,7 @@ public record JobProtection(JobContext context) {
         }
         Guard guard = context.guards().connect(record);
         try {
-            guard.watch(arrival.job().firstPid());
+            watch(guard, arrival);
             if (!arrival.image().isEmpty()
                     && guard.state().equals(new Guard.State(false, ""))
                     && guard.beginLog(
@@ -146,7 +145,7 @@ public record JobProtection(JobContext context) {
         }
         context.guards().of(arrival.job()).ifPresent(guard -> {
             guard.withdraw("its guard was killed");
-            guard.watch(arrival.job().firstPid());
+            watch(guard, arrival);
             guard.resumeTracing();
         });
     }

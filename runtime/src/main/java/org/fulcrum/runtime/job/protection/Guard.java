@@ -134,6 +134,11 @@ public final class Guard {
         }
     }
 
+    /** Leaves a directory out of the undo log. */
+    public void ignore(String directory) {
+        boolean unusedWhole = order("ignore " + directory);
+    }
+
     /** Begins the work for a job that is complete. The lease ends with the job's first process. */
     public void watch(int firstPid) {
         boolean unusedWhole = order("watch " + firstPid);

@@ -8,6 +8,7 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IALLUGO;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.io.IOException;
@@ -298,7 +299,7 @@ public final class Rollback implements AutoCloseable {
         byte[] old = record.data();
         ByteBuffer present = struct(old.length);
         if (agent.call(Nr.PREAD64, file.fd, present, old.length, record.number()) == old.length
-                && Arrays.equals(present.array(), old)) {
+                && Arrays.equals(head(present, old.length), old)) {
             return;
         }
         keepBytes(file, record.number(), record.number() + old.length);

@@ -48,7 +48,7 @@ final class UndoLog implements AutoCloseable {
                     Obstacle.STORAGE, path + " is damaged, or has a version that this release cannot read");
         }
         long position = FIRST_LINE.length;
-        for (Optional<UndoRecord> next; (next = at(position)).isPresent(); ) {
+        for (Optional<UndoRecord> next = at(position); next.isPresent(); next = at(position)) {
             positions.add(position);
             position += HEAD_BYTES + next.get().path().length() + next.get().data().length;
         }

@@ -163,36 +163,41 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                                 && job.epoch() == arrival.job().epoch());
     }
 
+    /** Returns the move that has brought the job of an entry to this node, if that copy is gone. */
+    private Optional<MoveRecord> endedArrival(StoreEntry entry) {
+        return entry.lease()
+                .flatMap(lease -> records.get(lease.move()))
+                .or(() -> entry.label().flatMap(label -> records.arrivalOf(label.job())))
+                .filter(record -> !record.state().isOfOldHome()
+                        && record.job().isProtected()
+                        && JobProtection.imageOf(record).equals(entry.name())
+                        && isOver(record));
+    }
+
     private void settle(StoreEntry entry) {
-        ImageLease lease = entry.lease().orElse(ImageLease.DRAFT);
-        MoveRecord arrival = records.get(lease.move())
-                .or(() -> entry.label()
-                        .filter(label -> !label.checkpoint().isEmpty())
-                        .flatMap(label -> records.arrivalOf(label.job())))
-                .filter(record -> record.job().isProtected()
-                                && record.job().firstPid() != 0
-                                && record.job().id().equals(entry.jobId())
-                        || lease.stage() == ImageLease.Stage.WITHDRAWN)
-                .filter(this::isOver)
-                .orElse(null);
-        boolean isOwn = arrival != null && lease.move().equals(arrival.moveId());
-        boolean hasRebooted = arrival != null
-                && arrival.state() == JobHandover.RUNNING
-                && !arrival.copy().boot().equals(ProcFs.currentBoot());
-        if (arrival == null
-                || !isOwn && (!hasRebooted || entry.hasNodeOff(arrival.job().epoch()))) {
+        MoveRecord arrival = endedArrival(entry).orElse(null);
+        if (arrival == null) {
+            return;
+        }
+        Optional<ImageLease> own = entry.lease().filter(lease -> lease.move().equals(arrival.moveId()));
+        boolean hasRun = arrival.state() == JobHandover.RUNNING && arrival.job().firstPid() != 0;
+        boolean isUnused =
+                own.filter(lease -> lease.stage() == ImageLease.Stage.WITHDRAWN).isPresent();
+        boolean hasDied = hasRun && own.filter(ImageLease::expires).isPresent();
+        boolean hasRebooted = hasRun
+                && !arrival.copy().boot().equals(ProcFs.currentBoot())
+                && !entry.hasNodeOff(arrival.job().epoch());
+        if (!isUnused && !hasDied && !hasRebooted) {
             return;
         }
         try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
             ImageDirectory directory = context.store().open(agent, entry.name());
-            if (isOwn && lease.stage() == ImageLease.Stage.WITHDRAWN) {
-                directory.checkpointFiles().removeAll();
-                return;
-            }
-            if (hasRebooted) {
+            if (hasRebooted && !isUnused) {
                 directory.checkpointFiles().noteNodeOff(arrival.job().epoch());
             }
-            if (isOwn && lease.expires() && arrival.state() == JobHandover.RUNNING) {
+            if (isUnused) {
+                directory.checkpointFiles().removeAll();
+            } else if (hasDied) {
                 boolean unusedStored = expire(entry, directory);
             }
         } catch (IOException | RuntimeException e) {
