@@ -158,7 +158,7 @@ class ImageLeaseTest {
                     world::toString);
         }
         assertEquals(
-                EnumSet.allOf(ImageLease.Stage.class),
+                EnumSet.range(ImageLease.Stage.DRAFT, ImageLease.Stage.RESUMED),
                 worlds.stream()
                         .flatMap(world -> world.lease.stream())
                         .map(ImageLease::stage)

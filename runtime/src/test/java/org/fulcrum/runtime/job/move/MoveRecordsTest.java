@@ -54,7 +54,7 @@ class MoveRecordsTest {
                         List.of(),
                         "",
                         List.of(),
-                        "boot"),
+                        ""),
                 "");
     }
 
