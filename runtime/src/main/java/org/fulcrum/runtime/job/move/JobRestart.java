@@ -28,7 +28,8 @@ import org.fulcrum.runtime.move.steps.MoveProgress;
  */
 record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJob label) {
     /** Returns the warnings. From now on, the label has the next epoch, and no undo log belongs to the image. */
-    List<Reason> prepare(Job next, boolean acceptsChangedFiles, MoveProgress progress) throws IOException {
+    List<Reason> prepare(MoveRecord resume, boolean acceptsChangedFiles, MoveProgress progress) throws IOException {
+        Job next = resume.job();
         JobStore store = context.store();
         ImageDirectory directory = store.open(agent, entry.name());
         CheckpointFiles files = directory.checkpointFiles();
@@ -42,7 +43,10 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         Optional<CheckpointFiles.Crash> crash = files.crashIn(label.job().epoch());
         List<Reason> warnings = new ArrayList<>();
         if (crash.isPresent()) {
-            warnings.addAll(rollBack(files, crash.get(), acceptsChangedFiles, progress));
+            warnings.addAll(rollBack(files, crash.get(), acceptsChangedFiles, () -> {
+                progress.requireWanted();
+                requireLease(directory, resume);
+            }));
             context.reached(JobFaultPoint.JOB_ROLLED_BACK);
         }
         StoredJob.Checkpoint facts = new StoredJob.Checkpoint(
@@ -54,9 +58,21 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
                                 .sum()
                         + (crash.isPresent() ? 1 : 0));
         directory.writeLabel(
-                label.continuedAs(next, context.self(), facts), store.keys().current());
+                label.continuedAs(next, context.self(), facts),
+                store.keys().current(),
+                () -> requireLease(directory, resume));
         files.removeUnused(facts);
         return warnings;
+    }
+
+    /** Another node takes the lease if this node is silent, and then continues the rollback. */
+    private static void requireLease(ImageDirectory directory, MoveRecord resume) {
+        if (directory
+                .lease()
+                .filter(lease -> lease.move().equals(resume.moveId()))
+                .isEmpty()) {
+            throw new IllegalStateException("another node has taken the job meanwhile");
+        }
     }
 
     private boolean isCurrent(StoredJob found) {
@@ -64,7 +80,7 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
     }
 
     private List<Reason> rollBack(
-            CheckpointFiles files, CheckpointFiles.Crash crash, boolean acceptsChangedFiles, MoveProgress progress)
+            CheckpointFiles files, CheckpointFiles.Crash crash, boolean acceptsChangedFiles, Rollback.Observer observer)
             throws IOException {
         long firstLog = label.checkpoint().getFirst().firstLog();
         Rollback.Options options = new Rollback.Options(
@@ -74,7 +90,7 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
         try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options)) {
             List<String> conflicts = rollback.undo(
-                    files.logs().stream().filter(number -> number >= firstLog).toList(), progress::requireWanted);
+                    files.logs().stream().filter(number -> number >= firstLog).toList(), observer);
             Reason restart = Obstacle.RESTART.warning("the job has died on " + label.node()
                     + ", and continues from its checkpoint of "
                     + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS)

@@ -134,7 +134,7 @@ public final class JobResume {
         progress.phase(MovePhase.STREAM);
         if (label.job().isProtected()) {
             warnings.addAll(new JobRestart(context, agent, entry, label)
-                    .prepare(handover.record().job(), options.acceptsChangedFiles(), progress));
+                    .prepare(handover.record(), options.acceptsChangedFiles(), progress));
         }
         try (UserAgent reading = new UserAgent(root.fork(0, 0, SIGCHLD), agent.user(), 0);
                 SealedReader reader = context.store()

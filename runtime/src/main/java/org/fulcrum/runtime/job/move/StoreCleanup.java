@@ -55,7 +55,9 @@ public record StoreCleanup(JobContext context) {
         SealKeys keys = store.keys();
         List<String> failures = new ArrayList<>();
         for (StoreEntry entry : entries) {
-            if (keys.retiring().filter(key -> key.id().equals(entry.keyId())).isPresent()) {
+            // The label of a running job belongs to its home, whose next checkpoint has the new key.
+            if (keys.retiring().filter(key -> key.id().equals(entry.keyId())).isPresent()
+                    && entry.lease().filter(ImageLease::isOfGuard).isEmpty()) {
                 try (UserAgent agent = context.agentOf(entry.user(), 0)) {
                     store.open(agent, entry.name()).writeLabel(entry.label().orElseThrow(), keys.current());
                 } catch (RuntimeException e) {
