@@ -15,7 +15,7 @@
 
 enum { BLOCK_BYTES = 64 << 10, MAX_KNOWN = 1 << 20 };
 
-/* What the log knows about a file. A file is new if the job has created it since the checkpoint. */
+/* The log's knowledge of a file. A file is new if the job has created it since the checkpoint. */
 struct file {
 	dev_t device;
 	ino_t inode;

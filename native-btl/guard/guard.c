@@ -57,24 +57,12 @@ static void *serve_calls(void *unused)
 	return unused;
 }
 
-/* The job must be frozen. */
+/* The job must be frozen. The previous log covers what its open files can overwrite, so the pause need not wait for the disk. */
 static void begin_log(const char *number)
 {
 	changes_begin(copy_limit);
 	undo_log_begin(directory, number);
 	process_for_descendants(keeper, calls_prepare_open_files);
-	undo_log_sync();
-}
-
-/* The job's calls continue meanwhile. */
-static void sync_files(void)
-{
-	struct file_systems *changed;
-
-	pthread_mutex_lock(&lock);
-	changed = target_take_file_systems();
-	pthread_mutex_unlock(&lock);
-	target_sync(changed);
 }
 
 /* Guard.java describes the orders. Returns whether the undo log is whole. */
@@ -87,7 +75,7 @@ static bool carry_out(const char *verb, const char *argument)
 	if (strcmp(verb, "resume") == 0)
 		tracer_resume();
 	if (strcmp(verb, "sync") == 0) {
-		sync_files();
+		target_sync();
 		lease_confirm();
 	}
 	if (strcmp(verb, "watch") == 0 && first_process < 0)
@@ -98,6 +86,8 @@ static bool carry_out(const char *verb, const char *argument)
 		target_ignore(argument);
 	if (strcmp(verb, "begin") == 0 && !has_ended)
 		begin_log(argument);
+	if (strcmp(verb, "sync") == 0 || strcmp(verb, "protect") == 0)
+		undo_log_sync();
 	if (strcmp(verb, "protect") == 0 && undo_log_is_whole())
 		lease_protect();
 	if (strcmp(verb, "withdraw") == 0)
@@ -124,7 +114,7 @@ static void serve_order(void)
 /* The results must be on the disks before the job counts as ended. */
 static void finish(void)
 {
-	sync_files();
+	target_sync();
 	pthread_mutex_lock(&lock);
 	undo_log_give_up("it has ended");
 	pthread_mutex_unlock(&lock);

@@ -23,12 +23,15 @@ static const char deleted_mark[] = " (deleted)";
 static char *ignored;
 static size_t ignored_bytes;
 
-/* Paths instead of descriptors, so that the guard keeps no file system busy. */
-static struct file_systems {
-	struct file_systems *next;
+/*
+ * The list only grows, because write(2) can change a file long after its last held call. It has paths instead of
+ * descriptors, so that the guard keeps no file system busy.
+ */
+static struct file_system {
+	struct file_system *next;
 	dev_t device;
 	char directory[PATH_MAX];
-} *file_systems;
+} *_Atomic file_systems;
 
 void target_ignore(const char *path)
 {
@@ -66,7 +69,7 @@ static bool is_same(const struct stat *a, const struct stat *b)
 
 static void note_file_system(dev_t device, const char *directory)
 {
-	struct file_systems *known = file_systems;
+	struct file_system *known = file_systems;
 
 	while (known != NULL && known->device != device)
 		known = known->next;
@@ -75,34 +78,25 @@ static void note_file_system(dev_t device, const char *directory)
 	known = malloc(sizeof(*known));
 	if (known == NULL)
 		_exit(EX_OSERR);
-	*known = (struct file_systems){.next = file_systems, .device = device};
+	*known = (struct file_system){.next = file_systems, .device = device};
 	strcpy(known->directory, directory);
 	file_systems = known;
 }
 
-struct file_systems *target_take_file_systems(void)
+void target_sync(void)
 {
-	struct file_systems *all = file_systems;
-
-	file_systems = NULL;
-	return all;
-}
-
-void target_sync(struct file_systems *list)
-{
-	for (struct file_systems *next; list != NULL; list = next) {
-		char *path = list->directory;
+	for (const struct file_system *known = file_systems; known != NULL; known = known->next) {
+		char path[PATH_MAX];
 		int fd;
 
 		/* The job may have removed the directory. */
+		strcpy(path, known->directory);
 		while ((fd = open(*path ? path : "/", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0 && *path)
 			*strrchr(path, '/') = '\0';
 		if (fd >= 0) {
 			syncfs(fd);
 			close(fd);
 		}
-		next = list->next;
-		free(list);
 	}
 }
 

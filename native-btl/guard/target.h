@@ -30,10 +30,7 @@ void target_of_link(struct target *target, pid_t tid, const char *link);
 /* Finds a path as a thread would. `directory` is a descriptor of the thread, or AT_FDCWD. */
 void target_of_path(struct target *target, pid_t tid, int directory, const char *path, bool follows);
 
-/* Returns the file systems of all targets since the last call. */
-struct file_systems *target_take_file_systems(void);
-
-/* Waits until these file systems have stored their data, and frees the list. Thread-safe. */
-void target_sync(struct file_systems *list);
+/* Waits until the file systems of all targets so far have stored their data. Thread-safe. */
+void target_sync(void);
 
 #endif

@@ -24,6 +24,7 @@ struct head {
 
 static const char first_line[] = "fulcrum-undo 1\n";
 static int file = -1;
+static int unsynced_parent = -1; /* the directory, until it has the name of the log on its disk */
 static bool is_dirty;
 static char saved[PATH_MAX];
 static unsigned long saved_count;
@@ -55,19 +56,17 @@ static void give_up_writing(int error)
 void undo_log_begin(const char *directory, const char *number)
 {
 	char path[PATH_MAX];
-	int parent;
 
+	undo_log_sync();
 	if (file >= 0)
 		close(file);
 	snprintf(path, sizeof(path), "%s/undo", directory);
 	snprintf(saved, sizeof(saved), "%s/undo/%s.saved", directory, number);
-	parent = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	file = parent < 0 ? -1 : openat(parent, number, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	if (file < 0 || write(file, first_line, strlen(first_line)) < 0 || mkdir(saved, 0700) != 0 ||
-	    (fsync(parent) != 0 && errno != EINVAL))
+	unsynced_parent = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	file = unsynced_parent < 0 ? -1 : openat(unsynced_parent, number, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (file < 0 || write(file, first_line, strlen(first_line)) < 0 || mkdir(saved, 0700) != 0)
 		give_up_writing(errno);
 	is_dirty = true;
-	close(parent);
 }
 
 static uint32_t adler(uint32_t sum, const unsigned char *bytes, size_t count)
@@ -105,8 +104,13 @@ void undo_log_add(enum undo_kind kind, const char *path, const struct stat *stat
 
 void undo_log_sync(void)
 {
+	if (file >= 0 && unsynced_parent >= 0 && fsync(unsynced_parent) != 0 && errno != EINVAL)
+		give_up_writing(errno);
 	if (file >= 0 && is_dirty && fdatasync(file) != 0)
 		give_up_writing(errno);
+	if (unsynced_parent >= 0)
+		close(unsynced_parent);
+	unsynced_parent = -1;
 	is_dirty = false;
 }
 

@@ -72,6 +72,10 @@ final class Benches {
                     "hibernation and resume of 1 GiB, and the move of a pool whose workers share 1 GiB",
                     nodes -> ImageBench.measure()),
             new NamedBench(
+                    "protect",
+                    "protected jobs: their speed, the pause and the size of a checkpoint, and the restart",
+                    nodes -> ProtectBench.measure()),
+            new NamedBench(
                     "live", "moves that copy the memory while the program runs; needs 17 GiB", LiveBench::measure),
             new NamedBench(
                     "console",

@@ -135,10 +135,15 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(RUNTIME + "job..")
             .and()
-            .resideOutsideOfPackages(RUNTIME + "job.move..", RUNTIME + "job.service..", RUNTIME + "job.store..")
+            .resideOutsideOfPackages(
+                    RUNTIME + "job.increment..",
+                    RUNTIME + "job.move..",
+                    RUNTIME + "job.service..",
+                    RUNTIME + "job.store..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
+                    RUNTIME + "job.increment..",
                     RUNTIME + "job.move..",
                     RUNTIME + "job.service..",
                     RUNTIME + "job.store..",

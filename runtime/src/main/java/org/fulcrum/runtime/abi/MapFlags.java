@@ -10,6 +10,7 @@ public final class MapFlags {
     public static final int MADV_HUGEPAGE = 14;
     public static final int MADV_NOHUGEPAGE = 15;
     public static final int MADV_POPULATE_WRITE = 23;
+    public static final int MADV_COLLAPSE = 25;
 
     /** Frees pages even if they are locked. Exists since Linux 5.18. */
     public static final int MADV_DONTNEED_LOCKED = 24;

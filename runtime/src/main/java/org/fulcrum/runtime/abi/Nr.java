@@ -598,6 +598,9 @@ public final class Nr {
     /** faccessat2(2). */
     public static final int FACCESSAT2 = 439;
 
+    /** process_madvise(2). */
+    public static final int PROCESS_MADVISE = 440;
+
     /** semctl(2). */
     public static final int SEMCTL = 66;
 

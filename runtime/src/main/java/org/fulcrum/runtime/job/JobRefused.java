@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job;
 import java.io.IOException;
 import java.util.Objects;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.log.Failures;
 
 /** Ends the work on a job with a blocker that people and scripts get unchanged. */
 public final class JobRefused extends IOException {
@@ -18,5 +19,10 @@ public final class JobRefused extends IOException {
     /** Returns the blocker. */
     public Reason reason() {
         return kind.blocker(Objects.requireNonNull(getMessage()));
+    }
+
+    /** Returns the blocker of a refusal, or else a blocker of a kind with the cause of a failure. */
+    public static Reason reasonOf(Exception failure, Obstacle kind) {
+        return failure instanceof JobRefused refused ? refused.reason() : kind.blocker(Failures.describe(failure));
     }
 }

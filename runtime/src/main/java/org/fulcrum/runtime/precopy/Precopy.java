@@ -15,7 +15,6 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.core.precopy.RoundPlanner;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.pages.PageSelection;
-import org.fulcrum.runtime.linux.proc.PinnedPages;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.IdleProcessors;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
@@ -157,11 +156,8 @@ public final class Precopy implements AutoCloseable {
             if (!sender.announce(memory)) {
                 memory.giveUp();
             }
-            memory.awaitDirectReads();
         }
-        List<Integer> pids =
-                tracked.stream().map(memory -> memory.process().localPid()).toList();
-        boolean isReliable = PinnedPages.awaitWriters(possibleWriters(pids));
+        boolean isReliable = TrackedMemory.awaitOlderWrites(tracked, members.get());
         RoundPages pages = new RoundPages(tracked);
         PrecopyStatus before = status;
         long startNanos = System.nanoTime();
@@ -186,14 +182,7 @@ public final class Precopy implements AutoCloseable {
                     bytes -> sharedDone.getAndAdd(bytes) % SHARED_REPORT_BYTES != 0 || observer.continues(now.get()));
         }
         status = now.get();
-        LOG.debug("round of {}: {}", pids, status);
-    }
-
-    /** Returns the processes that may write into another process whose memory is tracked. */
-    private List<Integer> possibleWriters(List<Integer> trackedPids) {
-        return members.get().stream()
-                .filter(pid -> !trackedPids.equals(List.of(pid)))
-                .toList();
+        LOG.debug("round of {} processes: {}", tracked.size(), status);
     }
 
     private static long millisSince(long nanos) {

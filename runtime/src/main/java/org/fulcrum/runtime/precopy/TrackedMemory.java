@@ -2,10 +2,14 @@ package org.fulcrum.runtime.precopy;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.memory.HugePages;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.pages.DirectReads;
 import org.fulcrum.runtime.linux.pages.PageScan;
@@ -38,13 +42,13 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
     private static final long MIN_MAPPING_BYTES = 64 << 10;
 
     private final int id;
-    private final RunningProcess process;
     private final WriteTracker tracker;
     private final ProcessMemoryFile memory;
 
     /** Each execve(2) writes a new auxiliary vector. */
     private final Optional<String> auxiliaryVector;
 
+    private RunningProcess process;
     private List<MemoryArea> stagedAreas = List.of();
     private AreaPages existing = AreaPages.NONE;
     private PageRuns current = PageRuns.NONE;
@@ -115,17 +119,34 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
         return memory;
     }
 
-    /** Finds the pages for the next round, and begins a new period. */
+    /** Finds the pages for the next round of a move, and begins a new period. */
     void scan() throws IOException {
+        scanForStore();
+        current = current.intersect(MemoryArea.inheritedPages(existing.areas(), stagedAreas));
+    }
+
+    /** Like {@link #scan}, for a target that keeps its pages however the areas change. */
+    void scanForStore() throws IOException {
+        scan(isGivenUp ? List.of() : mappings(), work -> process.whileStopped(_ -> work.run()));
+    }
+
+    /** Like {@link #scanForStore}, for a frozen process with these mappings. */
+    void scanFrozen(List<Vma> mappings) throws IOException {
+        scan(mappings, work -> {
+            work.run();
+            return true;
+        });
+    }
+
+    private void scan(List<Vma> all, WriteTracker.Stop stop) throws IOException {
         int pid = process.localPid();
+        List<Vma> mappings = isGivenUp ? List.of() : all;
         try {
-            List<Vma> mappings = isGivenUp ? List.of() : mappings();
             WriteTracker.Scan scan = tracker.restart(
                     mappings.stream().filter(TrackedMemory::isWorthTracking).toList(),
-                    work -> !mappings.isEmpty() && process.whileStopped(_ -> work.run()));
+                    work -> !mappings.isEmpty() && stop.during(work));
             existing = AreaPages.of(MemoryArea.of(mappings, ProcFs.allowsHugePages(pid), stagedAreas), scan.existing());
-            current = current.intersect(scan.unwritten())
-                    .intersect(MemoryArea.inheritedPages(existing.areas(), stagedAreas));
+            current = current.intersect(scan.unwritten());
         } catch (KernelException e) {
             if (isSameProgram()) {
                 throw e;
@@ -134,6 +155,25 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
         if (!isSameProgram() || PinnedPages.cause(pid).isPresent()) {
             giveUp();
         }
+    }
+
+    /** Continues with another handle of a process. Returns false if that process is not the tracked one any more. */
+    boolean continueWith(RunningProcess next) {
+        if (isGivenUp || next.localPid() != process.localPid() || !isSameProgram()) {
+            return false;
+        }
+        process = next;
+        return true;
+    }
+
+    /** Returns the pages that the target has, and that had not changed at the last scan. */
+    PageRuns current() {
+        return current;
+    }
+
+    /** Makes pages travel again. */
+    void forget(PageRuns pages) {
+        current = current.minus(pages);
     }
 
     private List<Vma> mappings() {
@@ -149,10 +189,24 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
     }
 
     /**
+     * Must precede the reading of a round. Returns false if one of the job's {@code members} may still write to pages
+     * that it has pinned before the last scan.
+     */
+    static boolean awaitOlderWrites(Collection<TrackedMemory> memories, Set<Integer> members) throws IOException {
+        for (TrackedMemory memory : memories) {
+            memory.awaitDirectReads();
+        }
+        List<Integer> pids =
+                memories.stream().map(memory -> memory.process.localPid()).toList();
+        return PinnedPages.awaitWriters(
+                members.stream().filter(pid -> !pids.equals(List.of(pid))).toList());
+    }
+
+    /**
      * Waits for the calls that may still fill pages which they have pinned before the last scan. No later scan would
      * find these writes. A thread stops only when its call has ended or was interrupted.
      */
-    void awaitDirectReads() throws IOException {
+    private void awaitDirectReads() throws IOException {
         hasOlderReads = unsent().count() > 0
                 && !tracker.beganInStop()
                 && DirectReads.arePossible(process.localPid())
@@ -180,6 +234,18 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
     /** Notes pages that were read after the last scan, and have arrived. They do not count if a read may fill them. */
     void markSent(PageRuns pages) {
         current = hasOlderReads ? current : current.plus(pages);
+    }
+
+    /** Notes pages that the target gets while the process is frozen. */
+    void markSentInStop(PageRuns pages) {
+        current = current.plus(pages);
+    }
+
+    /** Returns work that must follow {@link #close}. It joins the huge pages again that a write has split. */
+    Runnable hugePageRepair() {
+        AreaPages pages = isSameProgram() && tracker instanceof ProtectionTracker ? existing : AreaPages.NONE;
+        ProcessId owner = ProcessId.of(process.localPid());
+        return () -> HugePages.collapse(owner, pages);
     }
 
     @Override

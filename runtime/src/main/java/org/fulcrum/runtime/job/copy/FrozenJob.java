@@ -262,7 +262,7 @@ public final class FrozenJob {
         scratchDigests.putAll(writeContents(writer, agent, found.scratch(), Entries::scratch));
         for (UsedFile file : inventory.files()) {
             if (found.files().get(file.index()).isCopied() && !sentFiles.contains(file.index())) {
-                writeCopy(writer, file);
+                writeCopy(writer, Entries.file(file.index()), file);
             }
         }
         for (int i = 0; i < found.containers().size(); i++) {
@@ -278,9 +278,9 @@ public final class FrozenJob {
         }
     }
 
-    /** GlusterFS cannot open a deleted file again. Then only the job's own descriptor can read the file. */
-    private void writeCopy(ImageWriter writer, UsedFile file) throws IOException {
-        String name = Entries.file(file.index());
+    /** Writes one of the job's files as an entry. */
+    public void writeCopy(ImageWriter writer, String name, UsedFile file) throws IOException {
+        // GlusterFS cannot open a deleted file again. Then only the job's own descriptor can read the file.
         int fd = agent.tryReopen(file.fd(), O_RDONLY);
         if (fd < 0 && Kernel.call(Nr.PREAD64, file.fd(), 0, 0, 0) == 0) {
             FileContent.writeWithHoles(writer, name, file.fd());

@@ -54,6 +54,11 @@ public final class JobBuilder implements AutoCloseable {
      */
     public record Place(Agent root, FileHashes hashes, List<String> scratchDirectories, String name, FrozenCopy copy) {}
 
+    /** Provides the parts of a job that its image lacks. */
+    public interface StagingSource {
+        Staging stagingFor(JobImage image) throws IOException;
+    }
+
     /** Follows the steps of the building. */
     public interface Observer {
         /** The description is read, and nothing is built from it yet. */
@@ -97,15 +102,16 @@ public final class JobBuilder implements AutoCloseable {
     }
 
     /** Reads all entries of an image. */
-    public Built build(ImageReader reader, Staging staging, Observer observer) throws IOException {
-        early = staging.processes().orElse(null);
-        memories.putAll(staging.memories());
+    public Built build(ImageReader reader, StagingSource source, Observer observer) throws IOException {
         JobImage image = NumberedCodec.decode(JobImage.class, reader.readRecord(Entries.DESCRIPTION));
         if (!place.scratchDirectories.containsAll(image.scratchDirectories())) {
             throw new IOException(
                     "this node has other scratch directories; give run.scratch the same value on all nodes");
         }
         observer.described(image);
+        Staging staging = source.stagingFor(image);
+        early = staging.processes().orElse(null);
+        memories.putAll(staging.memories());
         if (early == null) {
             early = new EarlyProcesses(
                     place.root, new EarlyFamily(List.of()), image.time().clocks(), observer::confine);

@@ -99,7 +99,7 @@ public final class NewFiles implements AutoCloseable {
         scratch.createAll(image.scratch(), (path, fd) -> reader.readFile(Entries.scratch(path), fd));
         for (JobFile file : image.files()) {
             Integer complete = staged.get(files.size());
-            files.add(pool.add(complete == null ? find(file, reader) : agent.reopen(complete, O_PATH, "a copy")));
+            files.add(pool.add(complete == null ? find(file, reader) : adopt(file, complete)));
         }
         for (Container container : image.containers()) {
             enter(container, reader);
@@ -144,6 +144,12 @@ public final class NewFiles implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Like {@link #find}, for a file that has its content. */
+    private int adopt(JobFile file, int complete) {
+        int copy = agent.reopen(complete, O_PATH, "a copy");
+        return file instanceof JobFile.Preserved preserved ? preferLocal(preserved.path(), copy) : copy;
     }
 
     /** Returns a descriptor with O_PATH. */

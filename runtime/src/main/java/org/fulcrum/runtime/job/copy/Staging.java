@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.copy;
 import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
+import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 
 /**
@@ -13,7 +14,13 @@ import org.fulcrum.runtime.linux.memory.StagedMemory;
  * @param files descriptors of the runtime for the files that have their contents, by their indexes in the image
  */
 public record Staging(
-        Optional<EarlyProcesses> processes, Map<Integer, StagedMemory> memories, Map<Integer, Integer> files) {
+        Optional<EarlyProcesses> processes, Map<Integer, StagedMemory> memories, Map<Integer, Integer> files)
+        implements JobBuilder.StagingSource {
     /** The image has everything. */
     public static final Staging NONE = new Staging(Optional.empty(), Map.of(), Map.of());
+
+    @Override
+    public Staging stagingFor(JobImage image) {
+        return this;
+    }
 }

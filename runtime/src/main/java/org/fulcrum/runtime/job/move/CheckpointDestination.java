@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.move;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
@@ -14,13 +15,15 @@ import org.fulcrum.runtime.job.copy.FrozenJob;
 import org.fulcrum.runtime.job.copy.FrozenMember;
 import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
-import org.fulcrum.runtime.job.examination.Sharing;
 import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.increment.JobIncrements;
+import org.fulcrum.runtime.job.increment.PageIndex;
 import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
-import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.CheckpointDraft;
+import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.StoredJob;
-import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.steps.MoveProgress;
@@ -28,25 +31,28 @@ import org.fulcrum.runtime.platform.JobUser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next checkpoint of a protected job, as the destination of a move without a commit. In the pause, the guard begins
- * an undo log and the image is written. The previous checkpoint counts until {@link #complete}.
+ * The next checkpoint of a protected job, as the destination of a move without a commit. Rounds store the changed
+ * memory while the job runs. In the pause, the guard begins an undo log, and the rest goes into buffers. The previous
+ * checkpoint counts until {@link #complete}.
  */
-public final class CheckpointDestination implements JobDestination {
-    private final JobContext context;
+public final class CheckpointDestination extends ImageDestination {
     private final GuardRecord record;
     private final Guard guard;
-    private final StoreDestination store;
-    private @Nullable ImageDirectory directory;
-    private @Nullable StoredJob label;
-    private long number;
+    private final JobIncrements increments;
+    private @Nullable CheckpointDraft files;
+    private long offeredBytes;
+    private long frozenMillis;
     private String moveId = "";
+
+    /** Whether the increments describe the files of the present label. */
+    private boolean hasValidIncrements = true;
 
     /** Checks the checkpoint directory. */
     public CheckpointDestination(JobContext context, Job job, GuardRecord record) throws IOException {
-        this.context = context;
+        super(context, job);
         this.record = record;
         guard = context.guards().connect(record);
-        store = new StoreDestination(context, job, true);
+        increments = context.increments().take(record.keeper());
     }
 
     @Override
@@ -59,52 +65,44 @@ public final class CheckpointDestination implements JobDestination {
         return true;
     }
 
-    @Override
-    public boolean isStorage() {
-        return true;
-    }
-
-    @Override
-    public boolean isWaiting() {
-        return store.isWaiting();
-    }
-
-    @Override
-    public Sharing sharing(UserAgent agent) {
-        return store.sharing(agent);
-    }
-
+    /** In the pause, a full disk fails the checkpoint soon enough. */
     @Override
     public List<Reason> offer(Job job, JobUser user, Reservation.Cpu cpu, long bytes) {
-        return store.offer(job, user, cpu, bytes);
+        offeredBytes = bytes;
+        return super.offer(job, user, cpu, files == null ? Math.max(0, bytes - increments.storedBytes()) : 0);
     }
 
     @Override
     public void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException {
-        moveId = handover.record().moveId();
-        directory = store.begin(record.image(), handover.record(), preflight, progress);
-        number = directory.checkpointFiles().nextNumber(record.epoch());
+        MoveRecord move = handover.record();
+        moveId = move.moveId();
+        Draft draft = beginDraft(record.image(), move, preflight, progress);
+        boolean unusedWhole = guard.sync(); // so the pause need not wait for the job's earlier writes
+        hasValidIncrements = false;
+        files = new CheckpointDraft(draft.directory(), record.epoch(), context.agentOf(move.user(), 0));
+        long trackedBytes = increments.storeRounds(
+                files.pages(),
+                JobPrecopy.largeProcesses(context, preflight, handover, progress.timing()),
+                () -> context.home().members(move.job()));
+        files.image().prepare(Math.max(0, offeredBytes - Math.max(trackedBytes, increments.storedBytes())));
     }
 
     @Override
     public HeadStart headStart(Examination frozen, List<FrozenMember> members) {
-        return HeadStart.NONE;
-    }
-
-    @Override
-    public long earlyFileBytes() {
-        return 0;
+        return increments.headStart(frozen);
     }
 
     @Override
     public void receive(FrozenJob job, List<Relay> relays, LongConsumer progress) throws IOException {
-        requireWhole(guard.beginLog(number));
-        label = store.write(
-                job,
-                relays,
-                progress,
-                List.of(new StoredJob.Checkpoint(
-                        number, number, context.store().rules().lease().toMillis(), 0)));
+        CheckpointDraft begun = Objects.requireNonNull(files);
+        frozenMillis = System.currentTimeMillis();
+        requireWhole(guard.beginLog(begun.number()));
+        PageIndex index = increments.storeRest(begun.pages(), job, progress);
+        writeVersions(begun.image(), job);
+        if (!index.files().isEmpty()) {
+            begun.image().writeRecord(PageIndex.ENTRY, NumberedCodec.encode(index));
+        }
+        job.writeTo(begun.image(), relays, progress);
     }
 
     private void requireWhole(boolean isWhole) throws JobRefused {
@@ -113,32 +111,47 @@ public final class CheckpointDestination implements JobDestination {
         }
     }
 
-    /** Makes the image the job's checkpoint, while the job runs again. */
-    public void complete() throws IOException {
-        StoredJob written = Objects.requireNonNull(label);
-        ImageDirectory own = Objects.requireNonNull(directory);
+    /**
+     * Makes the image the job's checkpoint, while the job runs again. Returns the number of bytes that it has written.
+     */
+    public long complete() throws IOException {
+        CheckpointDraft written = Objects.requireNonNull(files);
+        long number = written.number();
+        StoredJob.Checkpoint facts =
+                new StoredJob.Checkpoint(number, number, store.rules().lease().toMillis(), 0);
+        StoredJob label = labelOf(
+                true,
+                frozenMillis,
+                written.image().finish(),
+                List.of(facts),
+                increments.finish(written.pages(), number));
         context.reached(JobFaultPoint.JOB_CHECKPOINT_WRITTEN);
         // A node that takes the lease later removes the draft of the label first.
-        own.writeLabel(written, context.store().keys().current(), () -> {
+        draft().directory().writeLabel(label, store.keys().current(), () -> {
             if (!guard.sync()) {
                 throw new IllegalStateException(guard.state().cause());
             }
-            number = 0;
+            written.keep();
         });
         requireWhole(guard.protect());
-        context.guards()
-                .noteCheckpoint(
-                        record.moveId(), written.storedMillis(), written.seal().fileBytes());
-        own.checkpointFiles().removeUnused(written.checkpoint().getFirst());
+        context.guards().noteCheckpoint(record.moveId(), frozenMillis, label.fileBytes());
+        written.close();
+        CheckpointFiles all = draft().directory().checkpointFiles();
+        all.removeUnused(facts);
+        all.removePageFilesBut(label.pageFiles());
+        increments.rest();
+        hasValidIncrements = true;
+        return label.seal().fileBytes()
+                + label.pageFiles().stream()
+                        .filter(file -> file.number() == number)
+                        .mapToLong(file -> file.seal().fileBytes())
+                        .sum();
     }
 
     /** Returns the id under which the freeze was recorded; empty before that. */
     public String moveId() {
         return moveId;
     }
-
-    @Override
-    public void awaitPrepared() {}
 
     @Override
     public JobHandover commit(MoveRecord handedOver) {
@@ -151,18 +164,19 @@ public final class CheckpointDestination implements JobDestination {
     }
 
     @Override
-    public void stop() {}
-
-    @Override
     public void finish(MoveRecord last) {}
 
-    /** Removes an image that no label can name. */
     @Override
     public void close() {
-        try (store) {
-            if (directory != null && number != 0) {
-                directory.checkpointFiles().removeImage(number);
-            }
+        if (hasValidIncrements) {
+            context.increments().putBack(record.keeper(), increments);
+        } else {
+            increments.close();
+        }
+        try {
+            Optional.ofNullable(files).ifPresent(CheckpointDraft::close);
+        } finally {
+            super.close();
         }
     }
 }

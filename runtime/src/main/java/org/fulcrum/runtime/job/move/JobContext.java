@@ -21,6 +21,7 @@ import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
+import org.fulcrum.runtime.job.increment.NodeIncrements;
 import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.job.network.PartNetworks;
 import org.fulcrum.runtime.job.protection.Guards;
@@ -56,6 +57,7 @@ public record JobContext(
         Agent.Programs programs,
         Pumps pumps,
         Guards guards,
+        NodeIncrements increments,
         PartNetworks networks,
         Supplier<PartPeers> parts,
         MoveEstimate estimate,

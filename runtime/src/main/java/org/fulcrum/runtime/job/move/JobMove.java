@@ -94,8 +94,8 @@ public final class JobMove {
             new JobFreeze(context, handover).gather();
             progress.failIfCancelled();
             progress.phase(MovePhase.BUILD);
-            context.protection().beforeStop(job);
             destination.begin(handover, preflight, progress);
+            context.protection().beforeStop(job);
             List<Reason> blockers = freezeUntilSteady(handover);
             if (!blockers.isEmpty()) {
                 return new MoveResult.Refused(blockers);

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.copy.FrozenMember;
@@ -47,26 +49,13 @@ final class JobPrecopy implements AutoCloseable {
     /** Copies the memory of the job's large processes while the job runs. */
     void run(JobPreflight preflight, Handover handover, MoveProgress progress) throws IOException {
         Job job = handover.record().job();
-        Set<Integer> members = context.home().members(job);
-        List<Integer> large = Precopy.candidates(
-                members.stream()
-                        .filter(pid -> !isInContainer(pid) && !preflight.heirs().contains(pid))
-                        .toList(),
-                progress.timing());
-        if (large.isEmpty()) {
+        Map<Integer, RunningProcess> processes = largeProcesses(context, preflight, handover, progress.timing());
+        if (processes.isEmpty()) {
             return;
         }
-        Map<Integer, RunningProcess> processes = new LinkedHashMap<>();
-        for (int pid : ProcFs.parentsFirst(Set.copyOf(large))) {
-            processes.put(
-                    PidNamespace.innerId(pid),
-                    new ProcessAtHome(
-                            pid,
-                            handover.copy().recordOf(ProcessId.of(pid)),
-                            () -> Preflight.stopBlocker(pid).map(Reason::text)));
-        }
+        context.increments().drop(handover.record().copy().keeper());
         List<SharedMemory> files;
-        Examination found = preflight.examineRunning(members);
+        Examination found = preflight.examineRunning(context.home().members(job));
         try {
             files = shared.open(found, preflight.agent());
             early = plan(found.inventory()).map(births -> EarlyFamily.of(births, processes.keySet()));
@@ -89,6 +78,28 @@ final class JobPrecopy implements AutoCloseable {
                     progress.timing(),
                     progress));
         }
+    }
+
+    /** Returns the processes whose memory is worth rounds, by their pids in the job, parents first. */
+    static Map<Integer, RunningProcess> largeProcesses(
+            JobContext context, JobPreflight preflight, Handover handover, MoveTiming timing) {
+        Job job = handover.record().job();
+        List<Integer> large = Precopy.candidates(
+                context.home().members(job).stream()
+                        .filter(pid -> !isInContainer(pid) && !preflight.heirs().contains(pid))
+                        .toList(),
+                timing);
+        UnaryOperator<RunningProcess> guarded = context.protection().stopsOf(job);
+        Map<Integer, RunningProcess> processes = new LinkedHashMap<>();
+        for (int pid : ProcFs.parentsFirst(Set.copyOf(large))) {
+            processes.put(
+                    PidNamespace.innerId(pid),
+                    guarded.apply(new ProcessAtHome(
+                            pid,
+                            handover.copy().recordOf(ProcessId.of(pid)),
+                            () -> Preflight.stopBlocker(pid).map(Reason::text))));
+        }
+        return processes;
     }
 
     /** A running job may change while it is examined, so that its processes form no valid family. */

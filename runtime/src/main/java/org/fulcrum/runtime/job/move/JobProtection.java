@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
@@ -13,11 +14,13 @@ import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
 import org.fulcrum.runtime.job.protection.Guards;
+import org.fulcrum.runtime.job.protection.SharedTracing;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.precopy.RunningProcess;
 
 /** The steps that a protected job adds to its moves. They do nothing for other jobs. */
 public record JobProtection(JobContext context) {
@@ -113,6 +116,14 @@ public record JobProtection(JobContext context) {
     /** Lets the runtime stop the processes of a job. */
     void beforeStop(Job job) {
         context.guards().of(job).ifPresent(Guard::pauseTracing);
+    }
+
+    /** Returns a wrapper for the processes of a running job. The guard traces nothing while one of them is stopped. */
+    UnaryOperator<RunningProcess> stopsOf(Job job) {
+        return context.guards()
+                .of(job)
+                .<UnaryOperator<RunningProcess>>map(guard -> new SharedTracing(guard)::wrap)
+                .orElse(UnaryOperator.identity());
     }
 
     /** Follows each resume of a job. */

@@ -22,9 +22,11 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.job.copy.Staging;
+import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.increment.PageFileReader;
 import org.fulcrum.runtime.job.store.AccountGroups;
+import org.fulcrum.runtime.job.store.BlockObserver;
 import org.fulcrum.runtime.job.store.FileVersions;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.SealedReader;
@@ -130,31 +132,41 @@ public final class JobResume {
             throw new JobRefused(Obstacle.REFUSED, refusal.get().text());
         }
         progress.programFrozen();
-        progress.jobMeasured(label.memoryBytes(), label.seal().fileBytes());
+        progress.jobMeasured(label.memoryBytes(), label.fileBytes());
         progress.phase(MovePhase.STREAM);
         if (label.job().isProtected()) {
             warnings.addAll(new JobRestart(context, agent, entry, label)
                     .prepare(handover.record(), options.acceptsChangedFiles(), progress));
         }
+        BlockObserver observer = bytes -> {
+            progress.requireWanted();
+            progress.bytesDone(bytes);
+        };
         try (UserAgent reading = new UserAgent(root.fork(0, 0, SIGCHLD), agent.user(), 0);
                 SealedReader reader = context.store()
                         .open(reading, entry.name())
-                        .read(label, bytes -> {
-                            progress.requireWanted();
-                            progress.bytesDone(bytes);
-                        })) {
+                        .read(
+                                label,
+                                bytes -> observer.reached(
+                                        label.fileBytes() - label.seal().fileBytes() + bytes))) {
             NumberedCodec.decode(FileVersions.class, reader.readRecord(FileVersions.ENTRY))
                     .check(agent, options.acceptsChangedFiles())
                     .ifPresent(warnings::add);
             JobParticipant participant = context.home().participantOf(label.job());
             context.prepareAncestor(root, handover.record(), participant);
-            new NewCopy(context, records, root, handover, participant)
-                    .build(reader, Staging.NONE, () -> {}, () -> beginCommit(progress));
-            context.guards()
-                    .noteCheckpoint(
-                            handover.record().moveId(),
-                            label.storedMillis(),
-                            label.seal().fileBytes());
+            EarlyProcesses.Confinement confinement = keeper -> {
+                handover.claim(ProcessId.of(keeper.localPid()));
+                context.protection().confine(root, keeper, handover.record());
+            };
+            try (PageFileReader pages = new PageFileReader(
+                    label,
+                    reader,
+                    new PageFileReader.Place(
+                            root, confinement, agent, context.store().open(agent, entry.name()), observer))) {
+                new NewCopy(context, records, root, handover, participant)
+                        .build(reader, pages, pages::closeCopies, () -> beginCommit(progress));
+            }
+            context.guards().noteCheckpoint(handover.record().moveId(), label.storedMillis(), label.fileBytes());
         }
     }
 

@@ -78,6 +78,11 @@ public record MoveRecord(
         return new MoveRecord(moveId, state, peer, here, user, terms, facts, image);
     }
 
+    /** Returns whether the job is only frozen for a checkpoint, and stays at its home. */
+    public boolean isCheckpoint() {
+        return peer.equals(Job.CHECKPOINT);
+    }
+
     public ProcessId firstProcess() {
         return new ProcessId(job.firstPid(), job.firstStartTicks());
     }

@@ -1,25 +1,22 @@
 package org.fulcrum.runtime.job.move;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalInt;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.copy.JobBuilder;
-import org.fulcrum.runtime.job.copy.Staging;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.ProcessId;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.Kernel;
 
 /**
  * Builds this node's copy of a job, and records it as prepared.
@@ -39,7 +36,8 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
      * @param afterFiles runs before the first pages are read
      * @param beforeRecord runs when the copy is complete
      */
-    void build(ImageReader reader, Staging staging, Step afterFiles, Step beforeRecord) throws IOException {
+    void build(ImageReader reader, JobBuilder.StagingSource staging, Step afterFiles, Step beforeRecord)
+            throws IOException {
         MoveRecord record = handover.record();
         JobBuilder.Place place = new JobBuilder.Place(
                 root, context.moves().hashes(), context.home().scratchDirectories(), record.moveId(), handover.copy());
@@ -52,14 +50,9 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
             StayingRanks.claim(context, built.bodyOffers());
             context.protection().prepareDirectory(record);
             beforeRecord.run();
-            NativeMemory path =
-                    NativeMemory.ofString(records.statusFile(record.moveId()).toString());
-            int status = pool.add(RUNTIME.require(
-                    "creating the job's status file",
-                    Nr.OPEN,
-                    path.get(0, (int) path.size()),
-                    O_WRONLY | O_CREAT | O_CLOEXEC,
-                    0600));
+            String statusFile = records.statusFile(record.moveId()).toString();
+            int status = pool.add((int) Kernel.check(
+                    Descriptors.open(statusFile, O_WRONLY | O_CREAT, 0600), "creating the job's status file"));
             // The record comes first, so that no keeper outlives the runtime without one.
             handover.succeed(
                     record.job()

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.job.protection;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_KEEPCAPS;
@@ -28,7 +27,7 @@ import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.sys.Descriptors;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.JobUser;
 
 /** The runtime's connection to the guard of a job (native-btl/guard). Each order waits at most 10 min. Thread-safe. */
@@ -47,7 +46,7 @@ public final class Guard {
     private final Path stateFile;
 
     /**
-     * What a guard must know.
+     * The arguments of a guard.
      *
      * @param directory the directory of the job's checkpoint
      * @param lease the name that the lease has when the guard first changes it
@@ -57,7 +56,7 @@ public final class Guard {
             String directory, String lease, long leaseMillis, long copyLimitBytes, List<String> ignored) {}
 
     /**
-     * What a guard reports.
+     * The report of a guard.
      *
      * @param isProtected whether another node could restart the job
      * @param cause why the protection was last withdrawn; empty if it never was
@@ -111,8 +110,7 @@ public final class Guard {
     }
 
     private static int openState(Path file, int flags) {
-        NativeMemory path = NativeMemory.ofString(file.toString());
-        return RUNTIME.require("opening " + file, Nr.OPEN, path.get(0, (int) path.size()), flags | O_CLOEXEC);
+        return (int) Kernel.check(Descriptors.open(file.toString(), flags, 0), "opening " + file);
     }
 
     /** Returns a descriptor of the runtime from which a keeper reads the job's deadline. */

@@ -3,8 +3,10 @@ package org.fulcrum.runtime.job.service;
 import java.io.IOException;
 import java.io.ObjectInputFilter.Status;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
@@ -59,11 +61,9 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                     : refused(
                             Obstacle.UNPROTECTED,
                             "job " + job.id() + " is not protected; start it with `fulcrum run --protect`");
-        } catch (JobRefused e) {
-            return new MoveResult.Refused(List.of(e.reason()));
         } catch (IOException | OperatorException | RuntimeException e) {
             LOG.debug("a checkpoint of job {} has failed", job.id(), e);
-            return refused(Obstacle.STORAGE, Failures.describe(e));
+            return new MoveResult.Refused(List.of(JobRefused.reasonOf(e, Obstacle.STORAGE)));
         } finally {
             turns.endCheckpoint(job.id());
         }
@@ -86,11 +86,11 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                 JobPreflight preflight = new JobPreflight(context, job, OPTIONS, Optional.of(destination))) {
             MoveResult result = new JobMove(context, handovers, job, destination, preflight, progress).perform(_ -> {});
             records.remove(destination.moveId());
-            if (result instanceof MoveResult.Moved moved) {
-                destination.complete();
+            if (result.succeeded()) {
+                long bytes = destination.complete();
                 MoveCost cost = progress.cost();
-                return new MoveResult.Moved(new MoveCost(
-                        cost.from(), cost.to(), moved.cost().bytes(), cost.totalMillis(), cost.frozenMillis()));
+                return new MoveResult.Moved(
+                        new MoveCost(cost.from(), cost.to(), bytes, cost.totalMillis(), cost.frozenMillis()));
             }
             return result;
         }
@@ -141,6 +141,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
 
     @Override
     public void settle(List<StoreEntry> entries) throws IOException {
+        Set<String> settled = new HashSet<>();
         // The entries may be older than a job's arrival, so the directories of the guards are read again.
         for (GuardRecord guard : context.guards().all()) {
             if (!guard.keeper().isAlive()
@@ -148,10 +149,12 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                             .filter(record -> !isOver(record))
                             .isEmpty()) {
                 context.store().list(guard.jobId()).forEach(this::settle);
+                context.increments().drop(guard.keeper());
                 context.guards().remove(guard);
+                settled.add(guard.jobId());
             }
         }
-        entries.forEach(this::settle);
+        entries.stream().filter(entry -> !settled.contains(entry.jobId())).forEach(this::settle);
     }
 
     /** The list of jobs must have seen the end, because it asks the lease. */
@@ -167,7 +170,10 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
     private Optional<MoveRecord> endedArrival(StoreEntry entry) {
         return entry.lease()
                 .flatMap(lease -> records.get(lease.move()))
-                .or(() -> entry.label().flatMap(label -> records.arrivalOf(label.job())))
+                .or(() -> entry.label()
+                        .map(StoredJob::job)
+                        .filter(Job::isProtected)
+                        .flatMap(records::arrivalOf))
                 .filter(record -> !record.state().isOfOldHome()
                         && record.job().isProtected()
                         && JobProtection.imageOf(record).equals(entry.name())

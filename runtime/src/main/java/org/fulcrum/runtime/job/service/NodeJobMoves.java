@@ -30,6 +30,7 @@ import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
 import org.fulcrum.runtime.job.caller.ShutdownSignals;
+import org.fulcrum.runtime.job.increment.NodeIncrements;
 import org.fulcrum.runtime.job.move.Handover;
 import org.fulcrum.runtime.job.move.Handovers;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
@@ -126,6 +127,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                 programs,
                 pumps,
                 guards,
+                new NodeIncrements(),
                 networks,
                 () -> started.orElseThrow().routes(),
                 estimate,
@@ -233,7 +235,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         if (hasLeft
                 || handovers()
                         .ofJob(job.id())
-                        .filter(open -> !open.record().peer().equals(Job.CHECKPOINT))
+                        .filter(open -> !open.record().isCheckpoint())
                         .isPresent()) {
             return Optional.of(moving(job));
         }
@@ -344,7 +346,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     @Override
     public List<OpenMove> openMoves() {
         return open().filter(handover ->
-                        handover.copy().exists() && !handover.record().peer().equals(Job.CHECKPOINT))
+                        handover.copy().exists() && !handover.record().isCheckpoint())
                 .map(handover ->
                         new OpenMove(handover.record().job(), handover.record().peer(), handover.doubt()))
                 .toList();

@@ -64,7 +64,7 @@ final class NodeJobStorage implements JobStorage {
         try {
             result = new JobResume(context, handovers, records, entry).resume(options, progress);
         } catch (IOException | RuntimeException e) {
-            result = new MoveResult.Refused(List.of(reasonOf(e)));
+            result = new MoveResult.Refused(List.of(JobRefused.reasonOf(e, Obstacle.TARGET)));
         } finally {
             if (!result.succeeded()) {
                 context.activities().forget(progress);
@@ -73,12 +73,6 @@ final class NodeJobStorage implements JobStorage {
             moveNumbers.remove(entry.jobId());
         }
         return result;
-    }
-
-    private static Reason reasonOf(Exception failure) {
-        return failure instanceof JobRefused refused
-                ? refused.reason()
-                : Obstacle.TARGET.blocker(Failures.describe(failure));
     }
 
     @Override
@@ -96,7 +90,7 @@ final class NodeJobStorage implements JobStorage {
         try {
             failure = new JobResume(context, handovers, records, entry).end(signal);
         } catch (IOException | RuntimeException e) {
-            failure = Optional.of(reasonOf(e));
+            failure = Optional.of(JobRefused.reasonOf(e, Obstacle.TARGET));
         }
         if (failure.isPresent()) {
             throw new OperatorException(failure.get().code(), failure.get().text());

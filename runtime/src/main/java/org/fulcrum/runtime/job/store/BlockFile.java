@@ -42,12 +42,14 @@ final class BlockFile implements AutoCloseable {
     private final Arena arena = Arena.ofShared();
     private final NativeMemory buffers;
     private final long buffersInAgent;
+    private final int bufferCount;
     private final boolean isDirect;
     private Runnable completion = () -> {};
 
     /** Opens a file. Nothing else may use the agent until this object is closed. */
-    BlockFile(UserAgent agent, String path, int flags) throws IOException {
+    BlockFile(UserAgent agent, String path, int flags, int bufferCount) throws IOException {
         this.agent = agent;
+        this.bufferCount = bufferCount;
         this.path = path;
         fd = agent.require("opening " + path, Nr.OPEN, path, flags | O_NOFOLLOW | O_NONBLOCK, 0600);
         boolean writes = (flags & O_ACCMODE) != O_RDONLY;
@@ -56,16 +58,17 @@ final class BlockFile implements AutoCloseable {
         String action = "creating the buffers for an image";
         int memory = agent.require(action, Nr.MEMFD_CREATE, "image", 0);
         buffersInAgent = Kernel.check(
-                agent.call(Nr.MMAP, 0, 2L * BLOCK_BYTES, Vma.READ | Vma.WRITE, MAP_SHARED, memory, 0), action);
+                agent.call(Nr.MMAP, 0, (long) bufferCount * BLOCK_BYTES, Vma.READ | Vma.WRITE, MAP_SHARED, memory, 0),
+                action);
         try (DescriptorPool pool = new DescriptorPool()) {
             buffers = NativeMemory.ofFile(
-                    Path.of("/proc/self/fd/" + pool.add(agent.take(memory))), 2L * BLOCK_BYTES, arena);
+                    Path.of("/proc/self/fd/" + pool.add(agent.take(memory))), (long) bufferCount * BLOCK_BYTES, arena);
         }
     }
 
-    /** Returns the memory of a block. Two consecutive blocks have different memory. */
+    /** Returns the memory of a block. Blocks use the buffers in turn. */
     NativeMemory buffer(long block) {
-        return buffers.part(block % 2 * BLOCK_BYTES, BLOCK_BYTES);
+        return buffers.part(block % bufferCount * BLOCK_BYTES, BLOCK_BYTES);
     }
 
     long size() {
@@ -77,7 +80,7 @@ final class BlockFile implements AutoCloseable {
         await();
         int nr = writes ? Nr.PWRITE64 : Nr.PREAD64;
         String action = (writes ? "writing " : "reading ") + path;
-        long address = buffersInAgent + block % 2 * BLOCK_BYTES;
+        long address = buffersInAgent + block % bufferCount * BLOCK_BYTES;
         long offset = block * BLOCK_BYTES;
         LongSupplier result = agent.begin(nr, fd, address, bytes, offset);
         completion = () -> {
@@ -119,7 +122,7 @@ final class BlockFile implements AutoCloseable {
         } finally {
             arena.close();
         }
-        agent.call(Nr.MUNMAP, buffersInAgent, 2L * BLOCK_BYTES);
+        agent.call(Nr.MUNMAP, buffersInAgent, (long) bufferCount * BLOCK_BYTES);
         agent.call(Nr.CLOSE, fd);
     }
 }

@@ -2,7 +2,12 @@ package org.fulcrum.runtime.job.store;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.core.residency.ImageLease;
@@ -19,8 +24,11 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     /** A node that is cut off must not create a file whose number a later home uses. */
     private static final long NUMBERS_PER_EPOCH = 1_000_000_000;
 
+    private static final Pattern NUMBERED_FILE = Pattern.compile("(image|pages)\\.([0-9]{1,18})");
+    private static final String NODE_OFF = "off.";
+
     /**
-     * What is known about the end of a job's last copy.
+     * The facts about the end of a job's last copy.
      *
      * @param leaseEndMillis the time, by the clock of the file server, after which the copy has not run
      * @param isNodeOff whether its node has lost its memory since, so that no late writes can arrive
@@ -54,12 +62,20 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
                 .toList();
     }
 
-    /** Returns the number for the next checkpoint of a home. */
+    /** Returns the number for the next checkpoint of a home. A failed checkpoint may have left any of its files. */
     public long nextNumber(long epoch) {
-        return Math.max(
-                        firstNumberIn(epoch),
-                        logs().stream().mapToLong(Long::longValue).max().orElse(0))
-                + 1;
+        Stream<Long> ofFiles = directory.names().stream()
+                .map(NUMBERED_FILE::matcher)
+                .filter(Matcher::matches)
+                .map(name -> Long.valueOf(name.group(2)));
+        return Stream.concat(logs().stream(), ofFiles).reduce(firstNumberIn(epoch), Math::max) + 1;
+    }
+
+    /** Removes the page files that a label does not need. */
+    public void removePageFilesBut(List<StoredJob.PageFile> used) {
+        Set<String> names =
+                used.stream().map(file -> ImageDirectory.PAGES + file.number()).collect(Collectors.toSet());
+        remove(name -> name.startsWith(ImageDirectory.PAGES) && !names.contains(name));
     }
 
     /** Removes the images and the undo logs that a label does not need. */
@@ -71,16 +87,20 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
                 agent.removeTree(path);
             }
         }
-        remove(name -> name.startsWith("expired.") || name.startsWith("off."));
+        remove(name -> name.startsWith("expired.") || name.startsWith(NODE_OFF));
     }
 
     private void removeImagesBut(long number) {
         remove(name -> name.startsWith(ImageDirectory.IMAGE) && !name.equals(ImageDirectory.imageName(number)));
     }
 
-    /** Removes the image of a checkpoint that has failed before its commit. */
+    /** Removes the image and the page file of a checkpoint that has failed before its commit. */
     public void removeImage(long number) {
-        remove(ImageDirectory.imageName(number)::equals);
+        remove(Set.of(ImageDirectory.imageName(number), ImageDirectory.PAGES + number)::contains);
+    }
+
+    static String nodeOffName(long epoch) {
+        return NODE_OFF + epoch;
     }
 
     /** Keeps the last home from committing a checkpoint. Its draft of a label exists before it checks its lease. */
@@ -110,7 +130,7 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     /** Notes that a home has been switched off since the job ran there. */
     public void noteNodeOff(long epoch) {
-        note("off." + epoch);
+        note(nodeOffName(epoch));
     }
 
     private void note(String name) {
@@ -126,6 +146,6 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
                 .filter(name -> name.matches("expired\\." + epoch + "\\.[0-9]{1,18}"))
                 .map(name -> Long.valueOf(name.substring(name.lastIndexOf('.') + 1)))
                 .max(Long::compare)
-                .map(millis -> new Crash(millis, names.contains("off." + epoch)));
+                .map(millis -> new Crash(millis, names.contains(nodeOffName(epoch))));
     }
 }

@@ -28,6 +28,7 @@ import org.fulcrum.runtime.security.SealKeys;
 public final class ImageDirectory {
     static final String IMAGE = "image";
     static final String LABEL = "label";
+    static final String PAGES = "pages.";
 
     /** Exists until the old home knows the end of the hibernation. Until then, the lease must stay. */
     static final String UNCONFIRMED = "unconfirmed";
@@ -71,9 +72,19 @@ public final class ImageDirectory {
         writeFile(lease.fileName(), new byte[0]);
     }
 
-    /** Begins the image. Nothing else may use this object until the writer is closed. */
-    public SealedWriter write(long number, BlockObserver observer) throws IOException {
-        return new SealedWriter(agent, pathOf(imageName(number)), observer);
+    /** Begins the image. Nothing else may use this object while the writer has unwritten blocks. */
+    public SealedWriter write(long number, long bufferBytes, BlockObserver observer) throws IOException {
+        return new SealedWriter(agent, pathOf(imageName(number)), bufferBytes, observer);
+    }
+
+    /** Like {@link #write}, for the page file of a checkpoint. */
+    SealedWriter writePages(long number, long bufferBytes) throws IOException {
+        return new SealedWriter(agent, pathOf(PAGES + number), bufferBytes, _ -> {});
+    }
+
+    /** Like {@link #read}, for a page file. */
+    public SealedReader readPages(StoredJob.PageFile file, BlockObserver observer) throws IOException {
+        return new SealedReader(agent, pathOf(PAGES + file.number()), file.seal(), observer);
     }
 
     /** Opens the image. Nothing else may use this object until the reader is closed. */

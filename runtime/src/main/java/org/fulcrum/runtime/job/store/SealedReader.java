@@ -33,7 +33,7 @@ public final class SealedReader implements ImageReader, AutoCloseable {
         this.expected = expected;
         this.observer = observer;
         seal = new BlockSeal(expected.key());
-        file = new BlockFile(agent, path, O_RDONLY);
+        file = new BlockFile(agent, path, O_RDONLY, 2);
         block = file.buffer(0);
         long size = file.size();
         if (size != expected.fileBytes()) {

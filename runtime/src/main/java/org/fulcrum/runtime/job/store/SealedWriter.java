@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.store;
 
+import static org.fulcrum.runtime.abi.MapFlags.MADV_POPULATE_WRITE;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
 import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
@@ -8,19 +9,40 @@ import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.image.Content;
 import org.fulcrum.runtime.job.image.Entries;
 import org.fulcrum.runtime.job.image.ImageWriter;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.crypto.GcmContext;
+import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.PageRun;
 
-/** Writes an image into a file of sealed blocks. */
+/**
+ * Writes entries into a file of sealed blocks. A thread of its own seals and writes the blocks, so the caller waits
+ * only if all buffers are full. Thread-safe.
+ */
 public final class SealedWriter implements ImageWriter, AutoCloseable {
+    /** One block is filled, one is sealed, and one is written. */
+    private static final int MIN_BUFFERS = 3;
+
     private static final int ROOM_BYTES = BlockFile.BLOCK_BYTES - GcmContext.TAG_BYTES - BlockSeal.ITEM_HEAD_BYTES;
 
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("seal image").factory());
+
+    /** Each task starts the write of a block. When a task has ended, the buffer of the previous block is free. */
+    private final Deque<CompletableFuture<?>> tasks = new ArrayDeque<>();
+
+    private final int bufferCount;
     private final byte[] key = new byte[BlockSeal.KEY_BYTES];
     private final BlockSeal seal;
     private final BlockFile file;
@@ -30,16 +52,49 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     private int position;
     private byte[] descriptionHash = new byte[0];
 
-    SealedWriter(UserAgent agent, String path, BlockObserver observer) throws IOException {
+    /** Creates the file. The buffers need memory only when they are used. */
+    SealedWriter(UserAgent agent, String path, long bufferBytes, BlockObserver observer) throws IOException {
         this.observer = observer;
         new SecureRandom().nextBytes(key);
         seal = new BlockSeal(key);
-        file = new BlockFile(agent, path, O_WRONLY | O_CREAT | O_EXCL);
+        bufferCount = (int) Math.max(MIN_BUFFERS, bufferBytes / BlockFile.BLOCK_BYTES);
+        file = new BlockFile(agent, path, O_WRONLY | O_CREAT | O_EXCL, bufferCount);
         block = file.buffer(0);
     }
 
+    /**
+     * Empties the buffers, and creates their pages for this many bytes. So the next writes are as short as possible.
+     */
+    public synchronized void prepare(long bytes) {
+        start(file::await);
+        awaitTasks(0);
+        block.clear(position, Math.min(bytes, BlockFile.BLOCK_BYTES - position));
+        for (int ahead = 1; ahead < bufferCount && (long) ahead * BlockFile.BLOCK_BYTES < position + bytes; ahead++) {
+            NativeMemory next = file.buffer(number + ahead);
+            Kernel.call(Nr.MADVISE, next.address(), BlockFile.BLOCK_BYTES, MADV_POPULATE_WRITE);
+        }
+    }
+
+    /** No task runs after one that has failed. */
+    private void start(Runnable task) {
+        CompletableFuture<?> previous = tasks.isEmpty() ? CompletableFuture.completedFuture(true) : tasks.getLast();
+        tasks.add(previous.thenRunAsync(task, thread));
+    }
+
+    private void awaitTasks(int maxOpen) {
+        try {
+            while (tasks.size() > maxOpen
+                    || !tasks.isEmpty() && tasks.getFirst().isDone()) {
+                tasks.getFirst().join();
+                tasks.removeFirst();
+            }
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        }
+    }
+
     @Override
-    public void writeRecord(String name, byte[] bytes) throws IOException {
+    public synchronized void writeRecord(String name, byte[] bytes) throws IOException {
         if (name.equals(Entries.DESCRIPTION)) {
             descriptionHash = BlockSeal.hash(bytes);
         }
@@ -63,7 +118,10 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     }
 
     @Override
-    public void writeContent(String name, Content content) throws IOException {
+    public synchronized void writeContent(String name, Content content) throws IOException {
+        if (thread.isShutdown()) {
+            throw new IOException("the image is closed");
+        }
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
         makeRoom(text.length);
         block.put(position + BlockSeal.ITEM_HEAD_BYTES, text, 0, text.length);
@@ -93,6 +151,7 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     private int makeRoom(int bytes) throws IOException {
         if (position + BlockSeal.ITEM_HEAD_BYTES + bytes > ROOM_BYTES) {
             endBlock(BlockFile.BLOCK_BYTES);
+            awaitTasks(bufferCount - 2);
             block = file.buffer(++number);
             position = 0;
             observer.reached(number * BlockFile.BLOCK_BYTES);
@@ -109,21 +168,29 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
 
     private void endBlock(int bytes) {
         block.clear(position, bytes - position);
-        seal.seal(block, number, bytes);
-        file.start(true, number, bytes);
+        long full = number;
+        start(() -> {
+            seal.seal(file.buffer(full), full, bytes);
+            file.start(true, full, bytes);
+        });
     }
 
     /** Waits until the image is on the disk, and returns what opens it. */
-    public StoredJob.Seal finish() {
+    public synchronized StoredJob.Seal finish() {
         int bytes = (int)
                 (Math.ceilDiv(position + BlockSeal.ITEM_HEAD_BYTES + GcmContext.TAG_BYTES, PAGE_BYTES) * PAGE_BYTES);
         endBlock(bytes);
+        awaitTasks(0);
         file.sync();
         return new StoredJob.Seal(key, number * BlockFile.BLOCK_BYTES + bytes, descriptionHash);
     }
 
     @Override
-    public void close() {
-        file.close();
+    public synchronized void close() {
+        if (!thread.isShutdown()) {
+            tasks.forEach(task -> task.handle((_, _) -> true).join());
+            thread.close();
+            file.close();
+        }
     }
 }

@@ -58,6 +58,6 @@ public record StoreEntry(
 
     /** Returns whether a home of the job has reported that it was switched off. */
     public boolean hasNodeOff(long epoch) {
-        return files.contains("off." + epoch);
+        return files.contains(CheckpointFiles.nodeOffName(epoch));
     }
 }

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param node the last home
  * @param release the release that has written the image; only for people
  * @param checkpoint one element if the job may have run since the image was written
+ * @param pageFiles the files that have the rest of the image, oldest first
  */
 public record StoredJob(
         @Numbered(1) Job job,
@@ -31,9 +32,21 @@ public record StoredJob(
         @Numbered(10) String node,
         @Numbered(value = 11, optional = true) String release,
         @Numbered(12) Seal seal,
-        @Numbered(13) List<Checkpoint> checkpoint) {
+        @Numbered(13) List<Checkpoint> checkpoint,
+        @Numbered(14) List<PageFile> pageFiles) {
+
+    /** A file with pages and copied files, which the images of several checkpoints can use. */
+    public record PageFile(
+            @Numbered(1) long number, @Numbered(2) Seal seal) {}
+
+    /** Returns the size of the image and of its page files. */
+    public long fileBytes() {
+        return seal.fileBytes()
+                + pageFiles.stream().mapToLong(file -> file.seal().fileBytes()).sum();
+    }
+
     /**
-     * What a restart from the image must know.
+     * The facts that a restart from the image needs.
      *
      * @param image the number of the image's file; 0 for the image of a hibernation
      * @param firstLog the number of the first undo log that belongs to the image
@@ -69,7 +82,8 @@ public record StoredJob(
                 home,
                 release,
                 seal,
-                List.of(facts));
+                List.of(facts),
+                pageFiles);
     }
 
     /** The {@link ProcessTerms} of the job. */
@@ -79,7 +93,7 @@ public record StoredJob(
             @Numbered(3) boolean otherSites) {}
 
     /**
-     * What opens the file of an image.
+     * The means to open the file of an image.
      *
      * @param key seals only this file
      * @param descriptionHash SHA-256 of the description, from which root takes limits and mounts. So a revoked node

@@ -1,18 +1,26 @@
 package org.fulcrum.runtime.linux.memory;
 
+import static org.fulcrum.runtime.abi.MapFlags.MADV_COLLAPSE;
 import static org.fulcrum.runtime.abi.MapFlags.MADV_POPULATE_WRITE;
 import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
 import static org.fulcrum.runtime.abi.Prctl.PR_GET_THP_DISABLE;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_THP_DISABLE;
 
+import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
+import org.fulcrum.runtime.platform.AreaPages;
+import org.fulcrum.runtime.platform.MemoryArea;
 import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.Vma;
@@ -61,12 +69,40 @@ public final class HugePages {
 
     /** Returns one arriving page of each block that would become a huge page, but is filled only partly. */
     static List<Long> pagesToKeepSmall(PageRuns runs, List<Vma> mappings) {
+        List<Vma> eligible = eligible(mappings);
+        return eligible.isEmpty() ? List.of() : firstPagesOfSparseBlocks(runs, eligible);
+    }
+
+    private static List<Vma> eligible(List<Vma> mappings) {
         boolean always = KernelFiles.read(SETTING).contains("[always]");
-        List<Vma> eligible = mappings.stream()
+        return mappings.stream()
                 .filter(v -> !v.shared() && v.length() >= HUGE_PAGE_BYTES)
                 .filter(v -> v.has(VmaFlag.HUGE) || always && !v.has(VmaFlag.NOT_HUGE))
                 .toList();
-        return eligible.isEmpty() ? List.of() : firstPagesOfSparseBlocks(runs, eligible);
+    }
+
+    /**
+     * Turns the full blocks among some pages of a running process into huge pages, as far as the kernel can.
+     * Thread-safe.
+     */
+    public static void collapse(ProcessId process, AreaPages pages) {
+        List<Vma> mappings =
+                eligible(pages.areas().stream().map(MemoryArea::asMapping).toList());
+        NativeMemory range = new NativeMemory(2 * Long.BYTES);
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int pidfd = pool.add(process.open());
+            for (PageRun run : pages.pages().intersect(PageRuns.ofMappings(mappings))) {
+                for (long at = run.start() + HUGE_PAGE_BYTES - 1 & -HUGE_PAGE_BYTES;
+                        at + HUGE_PAGE_BYTES <= run.end();
+                        at += HUGE_PAGE_BYTES) {
+                    range.putLong(0, at);
+                    range.putLong(Long.BYTES, HUGE_PAGE_BYTES);
+                    Kernel.call(Nr.PROCESS_MADVISE, pidfd, range.address(), 1, MADV_COLLAPSE, 0, 0);
+                }
+            }
+        } finally {
+            Reference.reachabilityFence(range);
+        }
     }
 
     /** Returns the first arriving page of each block that lies in one of the mappings and is filled only partly. */

@@ -1,9 +1,7 @@
 package org.fulcrum.runtime.linux.proc;
 
-import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 
-import java.lang.ref.Reference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -11,7 +9,6 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /**
  * The memory of one program, through {@code /proc/PID/mem}. Unlike the pid, the open file does not follow the process
@@ -26,14 +23,8 @@ public final class ProcessMemoryFile implements AutoCloseable {
     /** Opens the memory of a process. */
     public ProcessMemoryFile(int pid) {
         this.pid = pid;
-        NativeMemory path = NativeMemory.ofString("/proc/" + pid + "/mem");
-        try {
-            fd = (int) Kernel.check(
-                    Kernel.call(Nr.OPENAT, AT_FDCWD, path.address(), O_RDWR_CLOEXEC),
-                    "opening the memory of process " + pid);
-        } finally {
-            Reference.reachabilityFence(path);
-        }
+        fd = (int) Kernel.check(
+                Descriptors.open("/proc/" + pid + "/mem", O_RDWR, 0), "opening the memory of process " + pid);
     }
 
     /** Returns the number of copied bytes, or the negative errno that process_vm_readv(2) would return. */

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux.sys;
 import static org.fulcrum.runtime.abi.FileControl.F_GETFL;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.SocketFlags.SCM_RIGHTS;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
@@ -36,9 +37,14 @@ public final class Descriptors {
 
     /** Opens a file for reading. Returns the descriptor, or a negative errno. */
     public static int openForReading(String path) {
+        return open(path, O_RDONLY, 0);
+    }
+
+    /** Like open(2), with O_CLOEXEC. Returns the descriptor, or a negative errno. */
+    public static int open(String path, int flags, int mode) {
         NativeMemory name = NativeMemory.ofString(path);
         try {
-            return (int) Kernel.call(Nr.OPENAT, AT_FDCWD, name.address(), O_CLOEXEC);
+            return (int) Kernel.call(Nr.OPENAT, AT_FDCWD, name.address(), flags | O_CLOEXEC, mode);
         } finally {
             Reference.reachabilityFence(name);
         }

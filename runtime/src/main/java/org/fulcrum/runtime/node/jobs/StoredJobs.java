@@ -108,8 +108,7 @@ record StoredJobs(
                 null,
                 null,
                 List.of(),
-                new JobRow.Checkpoint(
-                        JobListing.time(label.storedMillis()), label.seal().fileBytes()));
+                new JobRow.Checkpoint(JobListing.time(label.storedMillis()), label.fileBytes()));
     }
 
     List<JobRow> rowsOf(List<StoreEntry> jobs, Visibility view) {
@@ -141,7 +140,7 @@ record StoredJobs(
         JobRow.Stored image = new JobRow.Stored(
                 JobListing.time(storedMillis(entry)),
                 entry.label().map(StoredJob::node).orElse(""),
-                entry.label().map(label -> label.seal().fileBytes()).orElse(0L),
+                entry.label().map(StoredJob::fileBytes).orElse(0L),
                 entry.label().filter(StoredJob::resumesAutomatically).isPresent(),
                 isInDoubt || present.contains(lease.node()) ? lease.node() : "");
         String detail;

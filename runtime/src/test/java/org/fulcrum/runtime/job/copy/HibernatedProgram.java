@@ -131,7 +131,7 @@ final class HibernatedProgram implements AutoCloseable {
         stored.create();
         try (JobExaminer examiner = new JobExaminer(node, job, anyLimits, false, FileTarget.unknown(List.of()));
                 Examination found = examiner.examine(pids, false, true);
-                SealedWriter writer = stored.write(0, _ -> {})) {
+                SealedWriter writer = stored.write(0, 0, _ -> {})) {
             assertTrue(
                     Verdict.of(found.reasons(), 0, 0).possible(),
                     () -> found.reasons().toString());
@@ -150,6 +150,7 @@ final class HibernatedProgram implements AutoCloseable {
                     "",
                     "",
                     writer.finish(),
+                    List.of(),
                     List.of());
         } finally {
             members.forEach(FrozenMember::leaveWaiting);

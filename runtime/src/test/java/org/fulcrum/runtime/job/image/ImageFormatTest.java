@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.job.increment.PageIndex;
 import org.fulcrum.runtime.job.store.FileVersions;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.platform.Numbered;
@@ -54,7 +55,7 @@ class ImageFormatTest {
     /** A new field or kind adds a line to the file. No line may ever get another meaning, or disappear. */
     @Test
     void numbersKeepTheirMeanings() throws IOException {
-        List<String> lines = Stream.of(JobImage.class, StoredJob.class, FileVersions.class)
+        List<String> lines = Stream.of(JobImage.class, StoredJob.class, FileVersions.class, PageIndex.class)
                 .flatMap(type -> NumberedCodec.vocabulary(type, true).entrySet().stream()
                         .map(word -> type.getSimpleName() + word.getKey() + " " + word.getValue()))
                 .sorted()

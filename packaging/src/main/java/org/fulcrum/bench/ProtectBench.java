@@ -1,0 +1,240 @@
+package org.fulcrum.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Lab;
+
+/**
+ * Measures protected jobs: their speed between checkpoints, the pause and the size of a checkpoint, and the restart.
+ */
+final class ProtectBench {
+    private static final int SAMPLES = 7;
+    private static final int RESTARTS = 3;
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final String PROTECT = "--protect 1h";
+    private static final double TENTH_MEGABYTES = (1L << 30) / 10.0 / 1e6;
+
+    /** Each script is timed from inside, so the start of the job does not count. */
+    private static final List<Workload> WORKLOADS = List.of(
+            new Workload("computing", "true", "awk 'BEGIN { for (i = 0; i < 4e7; i++) sum += sqrt(i) }'", 1.01),
+            new Workload("pipeline", "seq 4000000 >numbers", "rev numbers | sort | gzip -1 >sorted", 1.02),
+            new Workload(
+                    "make",
+                    "for i in $(seq 60); do printf '#include <stdio.h>\\nint f%d(void) { return puts(\"%d\"); }\\n' $i $i >f$i.c; done",
+                    "make -s -j2 CFLAGS=-O2 $(seq -f f%g.o 60)",
+                    1.1));
+
+    /**
+     * Fills 1 GiB, and notes the length and the end of each pause. While the file "busy" exists, it changes 100 MB/s.
+     * It changes a random tenth of its pages when the file "tenth" appears.
+     */
+    private static final String JOB = """
+            import os, random, time
+            table = bytearray(os.urandom(1 << 20)) * 1024; pages = len(table) >> 12; page = 0
+            pauses = open('pauses', 'a', 1); open('ready', 'w'); last = time.time()
+            while True:
+                for page in range(page + 1, page + 123 * os.path.exists('busy')): table[page % pages << 12] ^= 1
+                if os.path.exists('tenth'):
+                    for page in random.sample(range(pages), pages // 10): table[page << 12] ^= 1
+                    os.remove('tenth'); last = time.time()
+                time.sleep(0.005); now = time.time()
+                if now - last > 0.01: print(now - last - 0.005, now, file=pauses)
+                last = now
+            """;
+
+    private final Lab lab;
+    private final Path store;
+    private Path directory;
+
+    private record Workload(String name, String preparation, String script, double goal) {}
+
+    private record Pause(double seconds, double end) {}
+
+    private ProtectBench(Lab lab) {
+        this.lab = lab;
+        store = lab.stateDirectory().resolve("checkpoints");
+        directory = lab.stateDirectory();
+    }
+
+    static List<Measurement> measure() throws IOException, InterruptedException {
+        try (Lab lab = Lab.up("bench-protect", 3)) {
+            for (String node : List.of("n1", "n2", "n3")) {
+                new RuntimeUsage(lab, node).awaitWarmUp();
+            }
+            ProtectBench bench = new ProtectBench(lab);
+            List<Measurement> results = new ArrayList<>();
+            for (Workload workload : WORKLOADS) {
+                results.add(bench.runTime(workload));
+            }
+            results.addAll(bench.checkpoints());
+            results.add(bench.restart());
+            return results;
+        }
+    }
+
+    private String shell(String script, String... words) {
+        return lab.exec(
+                        "n1",
+                        TIMEOUT,
+                        Stream.concat(
+                                        Stream.of("env", "-C", directory.toString(), "bash", "-c", script),
+                                        Stream.of(words))
+                                .toArray(String[]::new))
+                .requireSuccess();
+    }
+
+    private Measurement runTime(Workload workload) throws IOException {
+        double[][] times = new double[2][SAMPLES];
+        for (int i = 0; i < 2 * SAMPLES; i++) {
+            int kind = (i + i / 2) % 2; // each kind runs first in every other pair
+            directory = Files.createTempDirectory(lab.stateDirectory(), "job");
+            shell(workload.preparation + "; sync");
+            times[kind][i / 2] = Double.parseDouble(shell(
+                    "fulcrum run --home here " + (kind == 0 ? PROTECT : "")
+                            + " -- bash -c \"TIMEFORMAT=%3R; time { $0; }\" </dev/null >out 2>&1; cat out",
+                    workload.script));
+        }
+        return Measurement.withBaseline(
+                workload.name + ", protected", "s", times[0], "unprotected", times[1], Goal.atMost(workload.goal));
+    }
+
+    private String startLargeJob() throws IOException {
+        directory = Files.createTempDirectory(lab.stateDirectory(), "job");
+        shell(
+                "setsid -f fulcrum run --home here " + PROTECT
+                        + " -- /usr/bin/python3 -c \"$0\" </dev/null >out 2>&1; until [ -e ready ]; do sleep 0.1; done",
+                JOB);
+        return lab.json("n1", "jobs", "--state", "running")
+                .getAsJsonArray()
+                .get(0)
+                .getAsJsonObject()
+                .get("id")
+                .getAsString();
+    }
+
+    private void end(String id) {
+        lab.fulcrum("n2", "kill", id).requireSuccess();
+        int unusedStatus = lab.fulcrum("n2", "wait", id).status();
+        shell("while ls -d $0/*/j-* >/dev/null 2>&1; do sleep 0.1; done; sync", store.toString());
+    }
+
+    private static double now() {
+        return System.currentTimeMillis() / 1e3;
+    }
+
+    /** Returns the longest pause that has ended after a time. */
+    private Pause pauseSince(double time) throws IOException, InterruptedException {
+        while (true) {
+            Optional<Pause> longest = Files.readAllLines(directory.resolve("pauses")).stream()
+                    .map(line -> line.split(" "))
+                    .filter(words -> words.length == 2)
+                    .map(words -> new Pause(Double.parseDouble(words[0]), Double.parseDouble(words[1])))
+                    .filter(pause -> pause.end > time)
+                    .max(Comparator.comparingDouble(Pause::seconds));
+            if (longest.isPresent()) {
+                return longest.get();
+            }
+            if (now() - time > TIMEOUT.toSeconds()) {
+                throw new IOException("the job reports no pause");
+            }
+            Thread.sleep(100);
+        }
+    }
+
+    /** Returns the megabytes that the checkpoint has written. */
+    private double checkpoint(String id) {
+        return lab.json("n1", "checkpoint", id)
+                        .getAsJsonObject()
+                        .getAsJsonObject("result")
+                        .getAsJsonObject("cost")
+                        .get("bytes")
+                        .getAsDouble()
+                / 1e6;
+    }
+
+    private double pauseOfCheckpoint(String id) throws IOException, InterruptedException {
+        double start = now();
+        double unusedMegabytes = checkpoint(id);
+        return pauseSince(start).seconds;
+    }
+
+    private List<Measurement> checkpoints() throws IOException, InterruptedException {
+        double[][] values = new double[5][SAMPLES];
+        for (int i = 0; i < SAMPLES; i++) {
+            String id = startLargeJob();
+            shell("touch busy");
+            values[0][i] = pauseOfCheckpoint(id);
+            shell("sleep 1");
+            values[1][i] = pauseOfCheckpoint(id);
+            shell("rm busy; fulcrum checkpoint $0; touch tenth; while [ -e tenth ]; do sleep 0.1; done", id);
+            values[2][i] = checkpoint(id);
+            values[3][i] = TENTH_MEGABYTES;
+            values[4][i] = Double.parseDouble(shell(
+                    "TIMEFORMAT=%3R; { time dd if=/dev/zero of=$0 bs=1M count=1024 conv=fsync status=none; } 2>&1; rm $0",
+                    store + "/plain"));
+            end(id);
+        }
+        return List.of(
+                Measurement.withBaseline(
+                        "pause of the first checkpoint of 1 GiB",
+                        "s",
+                        values[0],
+                        "dd with fsync",
+                        values[4],
+                        Goal.atMost(0.15)),
+                Measurement.withBaseline(
+                        "pause of a later checkpoint", "s", values[1], "dd with fsync", values[4], Goal.atMost(0.15)),
+                Measurement.withBaseline(
+                        "later checkpoint after a tenth has changed",
+                        "MB",
+                        values[2],
+                        "the changed pages",
+                        values[3],
+                        Goal.atMost(1.3)));
+    }
+
+    /** The lease ends when another node renames it. The checkpoint has three increments. */
+    private Measurement restart() throws IOException, InterruptedException {
+        double[][] times = new double[2][RESTARTS];
+        for (int i = 0; i < RESTARTS; i++) {
+            String id = startLargeJob();
+            shell(
+                    "for i in 0 1 2 3; do touch tenth; while [ -e tenth ]; do sleep 0.1; done; fulcrum checkpoint $0; done",
+                    id);
+            lab.off("n1");
+            double leaseEnd = Double.parseDouble(lab.exec(
+                            "n2",
+                            TIMEOUT,
+                            "bash",
+                            "-c",
+                            "until [ -e $0/*/$1-*/expired.* ]; do sleep 0.02; done; stat -c %.3Y $0/*/$1-*/expired.*",
+                            store.toString(),
+                            id)
+                    .requireSuccess());
+            times[0][i] = pauseSince(leaseEnd).end - leaseEnd;
+            lab.fulcrum("n2", "hibernate", id).requireSuccess();
+            lab.exec("n2", TIMEOUT, "sh", "-c", "sleep 3; sync")
+                    .requireSuccess(); // the removal of the checkpoint must not disturb
+            double start = now();
+            lab.fulcrum("n2", "resume", id).requireSuccess();
+            times[1][i] = pauseSince(start).end - start;
+            lab.on("n1");
+            end(id);
+        }
+        return Measurement.withBaseline(
+                "from the end of the lease to the running job of 1 GiB",
+                "s",
+                times[0],
+                "resuming it when it is stored",
+                times[1],
+                Goal.atMost(1.5));
+    }
+}

@@ -1,0 +1,207 @@
+package org.fulcrum.runtime.job.move;
+
+import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.unit.ByteSize;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.copy.FrozenJob;
+import org.fulcrum.runtime.job.examination.Sharing;
+import org.fulcrum.runtime.job.examination.SharingProof;
+import org.fulcrum.runtime.job.family.MemberChecks;
+import org.fulcrum.runtime.job.holding.UsedFile;
+import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.store.AccountGroups;
+import org.fulcrum.runtime.job.store.FileVersions;
+import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.job.store.SealedWriter;
+import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.fulcrum.runtime.platform.JobUser;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The checkpoint directory as the destination of a job, for a hibernation or for a checkpoint. */
+abstract class ImageDestination implements JobDestination {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageDestination.class);
+    private static final int MAX_WITNESS_TRIES = 3;
+
+    final JobContext context;
+    final JobStore store;
+    private final Optional<JobLink> witness;
+
+    /** Sees the mounts of the node, and not those of the job. */
+    private final UserAgent agent;
+
+    private Reservation.Cpu cpu = new Reservation.Cpu(List.of(), List.of(), false);
+    private @Nullable Draft draft;
+    private long memoryBytes;
+
+    /** An image that is being written. {@code ofJob} sees the mounts of the job. */
+    record Draft(
+            MoveRecord record,
+            ImageDirectory directory,
+            List<Integer> accountGroups,
+            UserAgent ofJob,
+            MoveProgress progress) {}
+
+    /** Checks the directory, and connects to any other node, which can prove that files are shared. */
+    ImageDestination(JobContext context, Job job) throws IOException {
+        this.context = context;
+
+        store = context.store();
+        Optional<String> problem = store.problem();
+        if (problem.isPresent()) {
+            throw new JobRefused(Obstacle.STORAGE, problem.get());
+        }
+        agent = context.agentOf(MemberChecks.userOf(job.firstPid()), 0);
+        witness = connectWitness();
+    }
+
+    private Optional<JobLink> connectWitness() {
+        for (String node :
+                context.home().otherNodes().stream().limit(MAX_WITNESS_TRIES).toList()) {
+            JobLink link = null;
+            try {
+                link = context.connect(node);
+                link.send(new JobMessage.Witness(agent.user()));
+                boolean unusedSeen = new NodeWitness(link).findsFile("/");
+                return Optional.of(link);
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("{} cannot show which files are shared", node, e);
+                Optional.ofNullable(link).ifPresent(JobLink::close);
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean isStorage() {
+        return true;
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return witness.filter(JobLink::isWaiting).isPresent();
+    }
+
+    /**
+     * The last node of a site has no witness. It counts the file systems of networks as shared, and that of the
+     * checkpoint directory. A reboot may empty /tmp, even if it is a part of that file system.
+     */
+    @Override
+    public Sharing sharing(UserAgent ofJob) {
+        if (witness.isPresent()) {
+            return new SharingProof(ofJob, new NodeWitness(witness.get()));
+        }
+        Optional<Long> device = FileStatus.of(agent, store.directory() + "/.").map(FileStatus::device);
+        return Sharing.by(path -> FileCalls.isOnNetwork(ofJob, path)
+                || !FileCalls.isIn(path, "/tmp")
+                        && FileStatus.of(ofJob, path).map(FileStatus::device).equals(device));
+    }
+
+    @Override
+    public List<Reason> offer(Job job, JobUser user, Reservation.Cpu needed, long bytes) {
+        cpu = needed;
+        String path = store.directory().toString();
+        if (witness.isPresent()
+                && draft == null
+                && sharing(agent).ofDirectory(path) == Sharing.Level.NONE
+                && agent.call(Nr.ACCESS, path, W_OK) == 0) {
+            return List.of(Obstacle.STORAGE.blocker(
+                    "other nodes do not see " + path + "; checkpoint.directory must be on shared storage"));
+        }
+        return FileCalls.roomIn(agent, path).filter(room -> room.bytes() < bytes).stream()
+                .map(room -> Obstacle.STORAGE.blocker("the job needs %s in %s, but only %s are free"
+                        .formatted(ByteSize.of(bytes), path, ByteSize.of(room.bytes()))))
+                .toList();
+    }
+
+    /** Begins an image in the directory with a name. */
+    Draft beginDraft(String name, MoveRecord record, JobPreflight preflight, MoveProgress progress) throws IOException {
+        draft = new Draft(
+                record, store.open(agent, name), AccountGroups.of(record.user().uid()), preflight.agent(), progress);
+        return draft;
+    }
+
+    Draft draft() {
+        return Objects.requireNonNull(draft);
+    }
+
+    @Override
+    public long earlyFileBytes() {
+        return 0;
+    }
+
+    /** Writes the first entry of the image. */
+    void writeVersions(SealedWriter writer, FrozenJob job) throws IOException {
+        Job stored = draft().record.job();
+        // Other writers have changed such a file all along.
+        List<String> watched = job.sharedFiles().stream()
+                .filter(file -> !file.has(UsedFile.Use.OUTSIDER))
+                .map(UsedFile::path)
+                .filter(path -> stored.protection().stream().noneMatch(wanted -> wanted.exempts(path)))
+                .toList();
+        Set<String> written = job.sharedFiles().stream()
+                .filter(file -> stored.hasPeers() && file.has(UsedFile.Use.WRITTEN))
+                .map(UsedFile::path)
+                .collect(Collectors.toSet());
+        writer.writeRecord(FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(draft().ofJob, watched, written)));
+        memoryBytes = job.memoryBytes() + job.examination().fileBytes(true);
+    }
+
+    /** Returns the label of the finished image. */
+    StoredJob labelOf(
+            boolean resumesAutomatically,
+            long millis,
+            StoredJob.Seal seal,
+            List<StoredJob.Checkpoint> checkpoint,
+            List<StoredJob.PageFile> pageFiles) {
+        MoveRecord record = draft().record;
+        ProcessTerms terms = record.terms();
+        return new StoredJob(
+                record.job(),
+                record.user(),
+                draft().accountGroups,
+                new StoredJob.Terms(terms.kind(), terms.automatic(), terms.otherSites()),
+                cpu.needs(),
+                cpu.withheld(),
+                memoryBytes,
+                resumesAutomatically,
+                millis,
+                context.self(),
+                NodeRelease.CURRENT.number(),
+                seal,
+                checkpoint,
+                pageFiles);
+    }
+
+    @Override
+    public void awaitPrepared() {}
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public void close() {
+        witness.ifPresent(JobLink::close);
+        agent.close();
+    }
+}
