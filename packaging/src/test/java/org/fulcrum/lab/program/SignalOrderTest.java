@@ -82,6 +82,35 @@ class SignalOrderTest {
                 """);
     }
 
+    /** After the rollback, SIGCONT reaches a body that ignores it, and that has the stop signal again. */
+    @SecondTier
+    @Test
+    void programRunsAfterStopAndContinueDuringAHomecomingThatFails() throws Exception {
+        SelfMovingScript.run(lab, """
+            from pathlib import Path
+            os.setpgid(0, 0)
+            faults = Path("/run/fulcrum/faults")
+            start, done = os.pipe(), os.pipe()
+            if os.fork() == 0:
+                os.read(start[0], 1)
+                faults.mkdir(exist_ok=True)
+                (faults / "RETURN_STOPPED").write_text("hold")
+                (faults / "RETURN_RECEIVED").write_text("exception")
+                os.kill(os.getppid(), signal.SIGTSTP)
+                while not (faults / "held").exists():
+                    time.sleep(0.01)
+                os.kill(os.getppid(), signal.SIGCONT)
+                time.sleep(0.1)
+                (faults / "held").unlink()
+                os.write(done[1], b"d")
+                os._exit(0)
+            move("n2")
+            os.write(start[1], b"s")
+            os.read(done[0], 1)
+            assert not (faults / "RETURN_RECEIVED").exists()
+            """);
+    }
+
     /** A timer has at most one pending signal, which counts all its expirations. */
     @Test
     void pendingSignalOfTimerCountsExpirationsOnAllHosts() throws Exception {

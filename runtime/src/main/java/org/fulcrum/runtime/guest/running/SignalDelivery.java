@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.guest.running;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGCONT;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -110,9 +112,10 @@ public final class SignalDelivery {
     private void deliver(byte[] info) {
         int signal = SignalInfo.signal(info);
         long bit = Signals.bit(signal);
+        boolean endsStop = signal == SIGCONT && body.signals().cancelStop();
         List<Integer> receivers = possibleReceivers(bit);
         boolean ignored = (Signals.ignoredBy(body.localPid()) & bit) != 0;
-        if (ignored && !receivers.isEmpty()) {
+        if (ignored && !endsStop && !receivers.isEmpty()) {
             return; // the kernel would also have discarded the signal
         }
         lastSignalNanos = System.nanoTime();

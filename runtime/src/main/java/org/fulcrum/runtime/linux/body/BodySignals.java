@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux.body;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.state.SignalRequeue;
 import org.fulcrum.runtime.linux.state.TimerOverruns;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -18,6 +19,7 @@ import org.fulcrum.runtime.platform.ProcessImage;
 public final class BodySignals {
     private final TracedProcess process;
     private final TimerOverruns overruns;
+    private boolean hasQueuedStop;
 
     BodySignals(TracedProcess process) {
         this.process = process;
@@ -26,6 +28,8 @@ public final class BodySignals {
 
     /** Queues the pending signals of an image, and the signals that were caught when the body was stopped. */
     void putBack(ProcessImage image) {
+        hasQueuedStop |= process.stash().stream().anyMatch(BodySignals::isStop)
+                || image.allPending().map(SignalInfo::signal).anyMatch(Signals::stopsByDefault);
         queueCaughtTimerSignals();
         SignalRequeue requeue = new SignalRequeue(process);
         requeue.clearTable();
@@ -46,8 +50,23 @@ public final class BodySignals {
         }
     }
 
+    /**
+     * Drops the caught stop signals, because SIGCONT has arrived. Returns whether an earlier stop signal may still take
+     * effect. SIGCONT must then follow it, even if the program ignores SIGCONT.
+     */
+    public boolean cancelStop() {
+        boolean mayStop = hasQueuedStop;
+        hasQueuedStop = false;
+        return process.stash().removeIf(BodySignals::isStop) || mayStop;
+    }
+
+    private static boolean isStop(TracedProcess.PendingSignal caught) {
+        return Signals.stopsByDefault(SignalInfo.signal(caught.info()));
+    }
+
     /** Queues a signal for the whole process. */
     public void queue(byte[] siginfo) {
+        hasQueuedStop |= Signals.stopsByDefault(SignalInfo.signal(siginfo));
         byte[] info = overruns.mergeWithPending(siginfo);
         long at = writeSignalInfo(info);
         process.callOrThrow(
