@@ -88,6 +88,7 @@ public record PartMounts(Path directory, Path shell) {
             write(caretaker, "resolv.conf", 0644, text);
             bind(caretaker, pathOf("resolv.conf"), RESOLVERS);
         });
+        SHELLS.forEach(name -> keepRealShell(caretaker, name));
         SHELLS.forEach(name -> replaceShell(caretaker, name));
         participant.taskStarter().ifPresent(starter -> replaceStarter(caretaker, starter));
         showOwnDevices(caretaker);
@@ -97,13 +98,19 @@ public record PartMounts(Path directory, Path shell) {
         return job.parts().stream().map(part -> line.apply(part) + "\n").collect(Collectors.joining());
     }
 
-    /** Scripts and sites also name the real programs by their paths. On Debian, rsh may be a link to ssh. */
+    /** Must precede all replacements, because rsh may be a link to ssh. */
+    private void keepRealShell(Agent caretaker, String name) {
+        if (Files.isRegularFile(Path.of("/usr/bin", name))) {
+            write(caretaker, "real/" + name, 0755, "");
+            bind(caretaker, "/usr/bin/" + name, pathOf("real/" + name));
+        }
+    }
+
+    /** Scripts and sites also name the real programs by their paths. A link keeps leading to its target. */
     private void replaceShell(Agent caretaker, String name) {
         String real = "/usr/bin/" + name;
         write(caretaker, "bin/" + name, 0755, "#!/bin/sh\nexec '" + pathOf("fulcrum-part") + "' " + name + " \"$@\"\n");
         if (Files.isRegularFile(Path.of(real), LinkOption.NOFOLLOW_LINKS)) {
-            write(caretaker, "real/" + name, 0755, "");
-            bind(caretaker, real, pathOf("real/" + name));
             bind(caretaker, pathOf("bin/" + name), real);
         }
     }

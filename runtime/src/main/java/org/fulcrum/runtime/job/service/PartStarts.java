@@ -172,7 +172,12 @@ final class PartStarts implements PartLauncher {
         if (network == null || owner == null) {
             return Optional.empty();
         }
-        begin(network, network.job().asFirstPart(command, network.job().parts()), pid);
+        try {
+            begin(network, network.job().asFirstPart(command, network.job().parts()), pid);
+        } catch (RuntimeException e) {
+            context.networks().remove(network);
+            throw e;
+        }
         String secret = newSecret();
         List<String> warnings = startOthers(network, owner, terms, secret);
         return Optional.of(new FirstPart(
