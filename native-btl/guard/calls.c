@@ -146,6 +146,9 @@ static void prepare_socket(uint64_t address, uint64_t bytes)
 		char end;
 	} name = {0};
 
+	/* srun listens on a port before it starts its tasks. They have no filter. */
+	if (process_number((pid_t)call->pid, "status", "Name:\tsrun\n", 10) == 0)
+		return undo_log_give_up("it has used srun, whose tasks run outside the job");
 	read_memory(address, &name, bytes < sizeof(name.socket) ? bytes : sizeof(name.socket));
 	if (name.socket.sun_family == AF_UNIX && *name.socket.sun_path != '\0') {
 		target_of_path(&first, (pid_t)call->pid, AT_FDCWD, name.socket.sun_path, false);

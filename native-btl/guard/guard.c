@@ -35,7 +35,7 @@ static const char *directory;
 static int64_t copy_limit;
 static pid_t keeper;
 static int first_process = -1;
-static bool has_started, has_ended;
+static bool has_started, has_ended, defers_end;
 
 static void *serve_calls(void *unused)
 {
@@ -84,15 +84,16 @@ static bool carry_out(const char *verb, const char *argument)
 	has_started = first_process >= 0; /* until then, the runtime builds the job */
 	if (strcmp(verb, "ignore") == 0)
 		target_ignore(argument);
+	defers_end |= strcmp(verb, "defer") == 0;
 	if (strcmp(verb, "begin") == 0 && !has_ended)
 		begin_log(argument);
 	if (strcmp(verb, "sync") == 0 || strcmp(verb, "protect") == 0)
 		undo_log_sync();
-	if (strcmp(verb, "protect") == 0 && undo_log_is_whole())
+	if (strcmp(verb, "protect") == 0 && undo_log_is_whole() && !has_ended)
 		lease_protect();
 	if (strcmp(verb, "withdraw") == 0)
 		undo_log_give_up("%s", argument);
-	is_whole = undo_log_is_whole();
+	is_whole = undo_log_is_whole() && !has_ended;
 	pthread_mutex_unlock(&lock);
 	return is_whole;
 }
@@ -116,7 +117,8 @@ static void finish(void)
 {
 	target_sync();
 	pthread_mutex_lock(&lock);
-	undo_log_give_up("it has ended");
+	if (!defers_end)
+		undo_log_give_up("it has ended");
 	pthread_mutex_unlock(&lock);
 	has_ended = true;
 }

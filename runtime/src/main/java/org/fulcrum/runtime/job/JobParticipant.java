@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.platform.CapturedProcess;
 
 /**
@@ -63,8 +64,24 @@ public interface JobParticipant {
         return sent;
     }
 
-    /** Follows the last process of the new copy, which is still frozen. */
-    default void afterBuild(int keeperPid) throws IOException {}
+    /**
+     * Follows the last process of the new copy, which is still frozen. Gets the keeper, and then the guard of a
+     * protected job.
+     */
+    default void afterBuild(int helperPid) throws IOException {}
+
+    /**
+     * Returns whether the participant may end a job in order to start it again. The node must then confirm the end of a
+     * protected job.
+     */
+    default boolean mayRestartJob() {
+        return false;
+    }
+
+    /** Returns whether the latest change of a file is the participant's own output, which a rollback may remove. */
+    default boolean hasWrittenLast(UserAgent agent, String path) {
+        return false;
+    }
 
     /**
      * A program of the participant that starts tasks on other nodes, and the script that replaces it in a job network.

@@ -27,6 +27,12 @@ public interface JobCheckpoints {
     /** Returns whether a protected job that has died on this node has a usable checkpoint. Waits at most 10 s. */
     boolean restarts(Job job);
 
+    /** Returns when a job that runs on this node can no longer restart from its checkpoint. Confirms a deferred end. */
+    void withdraw(Job job, String cause);
+
+    /** Kills a job with its keeper, as a crash would. The job's checkpoint stays as it is. */
+    void abort(Job job);
+
     /** Replaces the guards that were killed. Returns whether a job has ended whose directory needs {@link #settle}. */
     boolean tendGuards();
 

@@ -68,6 +68,9 @@ public record JobProtection(JobContext context) {
      */
     private void watch(Guard guard, MoveRecord arrival) {
         arrival.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
+        if (context.home().participantOf(arrival.job()).mayRestartJob()) {
+            guard.deferEnd();
+        }
         guard.watch(arrival.job().firstPid());
     }
 

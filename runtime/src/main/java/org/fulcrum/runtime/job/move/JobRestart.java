@@ -86,7 +86,8 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         Rollback.Options options = new Rollback.Options(
                 crash.leaseEndMillis(),
                 path -> !crash.isNodeOff() && FileCalls.mayBeStale(agent, path),
-                acceptsChangedFiles);
+                acceptsChangedFiles,
+                path -> context.home().participantOf(label.job()).hasWrittenLast(agent, path));
         String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
         try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options)) {
             List<String> conflicts = rollback.undo(

@@ -143,6 +143,13 @@ public final class Guard {
     }
 
     /**
+     * Keeps the lease after the end of the job's first process, until {@link #withdraw}. Must precede {@link #watch}.
+     */
+    public void deferEnd() {
+        boolean unusedWhole = order("defer");
+    }
+
+    /**
      * Begins a new undo log for the frozen job. Returns false if the job's files cannot be rolled back to this moment.
      */
     public boolean beginLog(long number) {

@@ -53,8 +53,18 @@ public final class Rollback implements AutoCloseable {
      * @param leaseEndMillis a file that has changed after this time has another writer
      * @param mayGetLateWrites tests whether the last home may still send bytes to a path
      * @param acceptsConflicts continues although others have changed the files
+     * @param hasKnownWriter tests whether a late change of a path is expected, and so is no conflict
      */
-    public record Options(long leaseEndMillis, Predicate<String> mayGetLateWrites, boolean acceptsConflicts) {}
+    public record Options(
+            long leaseEndMillis,
+            Predicate<String> mayGetLateWrites,
+            boolean acceptsConflicts,
+            Predicate<String> hasKnownWriter) {
+        /** Creates the options for a job whose files have no other writer. */
+        public Options(long leaseEndMillis, Predicate<String> mayGetLateWrites, boolean acceptsConflicts) {
+            this(leaseEndMillis, mayGetLateWrites, acceptsConflicts, _ -> false);
+        }
+    }
 
     /** Follows the rollback, and ends it by an exception. */
     public interface Observer {
@@ -141,7 +151,8 @@ public final class Rollback implements AutoCloseable {
     private void checkWriters(String path, FileStatus file) throws JobRefused {
         if (!progress.isClaimed(file.inode())
                 && TimeUnit.NANOSECONDS.toMillis(Math.min(file.changedNanos(), file.modifiedNanos()))
-                        > options.leaseEndMillis) {
+                        > options.leaseEndMillis
+                && !options.hasKnownWriter.test(path)) {
             conflict(path, "has changed after the job had stopped");
         }
     }

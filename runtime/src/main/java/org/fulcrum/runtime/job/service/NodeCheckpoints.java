@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job.service;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.io.IOException;
 import java.io.ObjectInputFilter.Status;
 import java.time.Duration;
@@ -26,6 +28,7 @@ import org.fulcrum.runtime.job.move.JobMove;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobPreflight;
 import org.fulcrum.runtime.job.move.JobProtection;
+import org.fulcrum.runtime.job.move.MoveOutcome;
 import org.fulcrum.runtime.job.move.MoveRecord;
 import org.fulcrum.runtime.job.move.MoveRecords;
 import org.fulcrum.runtime.job.protection.Guard;
@@ -122,6 +125,16 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
     }
 
     @Override
+    public void withdraw(Job job, String cause) {
+        context.guards().of(job).ifPresent(guard -> guard.withdraw(cause));
+    }
+
+    @Override
+    public void abort(Job job) {
+        context.guards().recordOf(job).ifPresent(record -> record.keeper().signal(SIGKILL));
+    }
+
+    @Override
     public boolean tendGuards() {
         boolean hasEnded = false;
         for (GuardRecord guard : context.guards().all()) {
@@ -205,6 +218,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                 directory.checkpointFiles().removeAll();
             } else if (hasDied) {
                 boolean unusedStored = expire(entry, directory);
+                MoveOutcome.removeScratch(context, arrival);
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn(
