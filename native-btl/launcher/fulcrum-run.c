@@ -52,6 +52,7 @@ struct options {
 	const char *nodes; /* the nodes of a job with a job network, their number, or NULL */
 	const char *protect; /* the time between two checkpoints, or NULL */
 	bool or_else_run; /* true to run the program even if no node manages it */
+	bool is_batch;	  /* true for the script of a Slurm job, whose variables may ask for protection */
 	int numpy;	  /* the result of numpy_version */
 };
 
@@ -336,6 +337,7 @@ static int parse(int argc, char **argv, struct options *options)
 					      {"other-clusters", no_argument, NULL, 'c'},
 					      {"or-else-run", no_argument, NULL, 'o'},
 					      {"if-possible", no_argument, NULL, 'i'},
+					      {"batch", no_argument, NULL, 's'},
 					      {"help", no_argument, NULL, 'h'},
 					      {"version", no_argument, NULL, 'v'},
 					      {NULL, 0, NULL, 0}};
@@ -388,6 +390,9 @@ static int parse(int argc, char **argv, struct options *options)
 		case 'i':
 			options->or_else_run = is_optional = true;
 			break;
+		case 's':
+			options->is_batch = true;
+			break;
 		case 'h':
 			usage(stdout);
 			exit(status_after_output(EXIT_SUCCESS));
@@ -429,9 +434,20 @@ int main(int argc, char **argv)
 	const char *problem;
 
 	options.numpy = numpy_version(argv + program);
-	if (options.protect != NULL)
+	if (options.is_batch)
+		options.protect = protection_read_variables();
+	if (options.protect != NULL) {
+		is_optional = false; /* the job waits for a busy node, and gets all messages */
 		protection_prepare();
+	}
 	outcome = register_with_node(&options);
+	if (options.is_batch && options.protect != NULL && outcome != REGISTERED) {
+		print_error("the job starts, but it is unprotected");
+		protection_cancel();
+		options.protect = NULL;
+		is_optional = true;
+		outcome = outcome == REFUSED ? register_with_node(&options) : outcome;
+	}
 	if (outcome == OTHER_HOME) {
 		run_remotely(&options, argv + program);
 		if (options.nodes != NULL)

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "protection.h"
 
+#include <err.h>
 #include <libgen.h>
 #include <limits.h>
 #include <signal.h>
@@ -10,7 +11,7 @@
 
 #include "../self/conversation.h"
 
-enum { POLL_MILLIS = 10, TIMEOUT_MILLIS = 120000, ANSWER_TIMEOUT_MILLIS = 20000 };
+enum { POLL_MILLIS = 10, TIMEOUT_MILLIS = 120000, ANSWER_TIMEOUT_MILLIS = 20000, MAX_TIME_BYTES = 32 };
 
 static char exceptions[8192];
 static sigset_t original_mask, failure;
@@ -39,6 +40,27 @@ const char *protection_exceptions(void)
 	return exceptions;
 }
 
+const char *protection_read_variables(void)
+{
+	const char *time = getenv("FULCRUM_PROTECT") ?: "";
+	char *paths = strdupa(getenv("FULCRUM_PROTECT_EXCEPT") ?: "");
+
+	if (*time == '\0')
+		return NULL;
+	/* The node checks the rest. */
+	if (strlen(time) > MAX_TIME_BYTES || time[strspn(time, "0123456789. abcdefghijklmnopqrstuvwxyzDHMS")] != '\0') {
+		warnx("the job starts, but it is unprotected: FULCRUM_PROTECT must be a time such as 10m");
+		return NULL;
+	}
+	for (char *path = strtok(paths, ":"); path != NULL; path = strtok(NULL, ":"))
+		if (!protection_add_exception(path)) {
+			warnx("the job starts, but it is unprotected: FULCRUM_PROTECT_EXCEPT has %s, whose directory does not "
+			      "exist, or all paths exceed 4,000 bytes", path);
+			return NULL;
+		}
+	return time;
+}
+
 /* Returns -1 if a move has come between the opening of the file and its reading. */
 static int count_filters(void)
 {
@@ -59,6 +81,11 @@ void protection_prepare(void)
 	sigemptyset(&failure);
 	sigaddset(&failure, SIGURG);
 	sigprocmask(SIG_BLOCK, &failure, &original_mask);
+}
+
+void protection_cancel(void)
+{
+	sigprocmask(SIG_SETMASK, &original_mask, NULL);
 }
 
 static const char *ask_for_cause(void)
@@ -90,6 +117,6 @@ const char *protection_await(void)
 		has_failed = sigtimedwait(&failure, NULL, &(struct timespec){0, POLL_MILLIS * 1000000L}) == SIGURG;
 		is_protected = count_filters() > first_filters;
 	}
-	sigprocmask(SIG_SETMASK, &original_mask, NULL);
+	protection_cancel();
 	return is_protected ? NULL : ask_for_cause();
 }

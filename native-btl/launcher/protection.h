@@ -10,8 +10,17 @@ bool protection_add_exception(const char *path);
 /* Returns the paths as the node reads them. */
 const char *protection_exceptions(void);
 
+/*
+ * Reads FULCRUM_PROTECT and FULCRUM_PROTECT_EXCEPT of a batch job. Returns the interval, or NULL if the job wants no
+ * protection. After a warning about a bad value, it also returns NULL.
+ */
+const char *protection_read_variables(void);
+
 /* Must precede the request to the node. */
 void protection_prepare(void);
+
+/* Takes protection_prepare back. */
+void protection_cancel(void);
 
 /* Waits until the job is protected, and returns NULL. Else returns why it is not. */
 const char *protection_await(void);

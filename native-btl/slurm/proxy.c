@@ -20,11 +20,15 @@
 #include "holder.h"
 #include "job_state.h"
 #include "leaving.h"
+#include "output.h"
 #include "script.h"
 #include "ticket.h"
 #include "witness.h"
 
-enum { LAUNCHER_WORDS = 5, POLL_MILLIS = 250, ARRIVAL_TIMEOUT_SECONDS = 1800 };
+/* The proxy passes the cause of its wait through execve(2): "start", "restart" or "move". */
+#define ARRIVAL "FULCRUM_ARRIVAL"
+
+enum { LAUNCHER_WORDS = 6, POLL_MILLIS = 250, ARRIVAL_TIMEOUT_SECONDS = 1800 };
 enum { EXIT_CANNOT_EXECUTE = 126 };
 
 /* The words of fulcrum-run, followed by those of the interpreter. */
@@ -45,7 +49,7 @@ static void prepare_command(char *interpreter, char **words)
 	command = calloc(LAUNCHER_WORDS + count + 3, sizeof(*command));
 	if (command == NULL)
 		err(EX_OSERR, "cannot start %s", words[0]);
-	next = mempcpy(command, (char *[]){"fulcrum-run", "--if-possible", "--native", "--home=here", "--", interpreter},
+	next = mempcpy(command, (char *[]){"fulcrum-run", "--if-possible", "--batch", "--native", "--home=here", "--", interpreter},
 		       (LAUNCHER_WORDS + 1) * sizeof(*command));
 	if (*argument != '\0') {
 		*argument++ = '\0';
@@ -125,7 +129,7 @@ static void pass_on_signal(int signals, pid_t script)
 	int number = (int)info.ssi_signo;
 	bool to_group = witness_has_signal(number);
 
-	if (number == SIGTERM && (script == 0 || is_leaving(script)))
+	if (number == SIGTERM && (script == 0 || is_leaving(script) || ticket_job_is_aborted()))
 		end_like(W_EXITCODE(0, SIGTERM));
 	if (script == 0)
 		sigaddset(&waiting[to_group], number);
@@ -157,22 +161,34 @@ static time_t now_seconds(void)
 	return now.tv_sec;
 }
 
+static void report_arrival(void)
+{
+	const char *node = getenv("SLURMD_NODENAME") ?: "this node", *cause = getenv(ARRIVAL) ?: "move";
+
+	if (strcmp(cause, "restart") == 0)
+		fprintf(stderr, "fulcrum: the job has continued on %s from its last checkpoint\n", node);
+	else if (strcmp(cause, "move") == 0)
+		fprintf(stderr, "fulcrum: the job has continued on %s; Slurm's line about its requeue is no error\n", node);
+}
+
 /* Stands in for a script that has started in an earlier allocation. The node reports its status. */
 static __attribute__((noreturn)) void follow_moved_job(int signals, const char *id)
 {
 	time_t last_news = now_seconds();
 	bool has_arrived = false, has_holders = false;
 
+	output_remember();
 	for (;;) {
 		struct job_state state = job_state_ask(id);
 
 		if (state.has_network && !has_holders)
 			has_holders = holder_start_all(id) > 0;
+		if (state.pid > 0 || state.has_ended)
+			output_reopen();
 		/* Not before the arrival, because a stored job resumes only if its output is unchanged. */
 		if (!has_arrived && (state.pid > 0 || state.has_ended)) {
 			has_arrived = true;
-			fprintf(stderr, "fulcrum: the job has continued on %s; Slurm's line about its requeue is no error\n",
-				getenv("SLURMD_NODENAME") ?: "this node");
+			report_arrival();
 		}
 		if (state.has_ended && state.exit_status >= 0)
 			exit(state.exit_status);
@@ -197,31 +213,40 @@ static void await_requeue(int signals)
 			pass_on_signal(signals, 0);
 }
 
-/* Returns the job to wait for, or NULL. */
-static const char *awaited_job(char **argv)
+/* Starts this program again, as the proxy that waits for a job. */
+static void await_job(char **argv, const char *id, const char *cause)
 {
-	const char *id = getenv(AWAITED_JOB);
+	setenv(AWAITED_JOB, id, 1);
+	setenv(ARRIVAL, cause, 1);
+	execv("/proc/self/exe", argv);
+}
 
-	if (id == NULL && (id = ticket_awaited_job()) != NULL) {
-		setenv(AWAITED_JOB, id, 1);
-		execv("/proc/self/exe", argv);
-	}
-	return id;
+/* A question about the ticket can take minutes. Only SIGTERM may end the proxy meanwhile. */
+static void block_all_but_sigterm(sigset_t *previous)
+{
+	sigset_t others;
+
+	sigfillset(&others);
+	sigdelset(&others, SIGTERM);
+	sigprocmask(SIG_SETMASK, &others, previous);
 }
 
 void proxy_run(char **argv)
 {
-	bool is_batch_task = atoi(getenv("SLURM_TASK_PID") ?: "0") == getpid();
-	const char *id = is_batch_task ? awaited_job(argv) : NULL;
+	const char *id = getenv(AWAITED_JOB);
+	char *interpreter = strdupa(argv[1]); /* await_job needs the whole word */
 	sigset_t all;
 	pid_t script = -1;
 	int signals, status;
 
-	prepare_command(argv[1], argv + 2);
-	if (!is_batch_task)
+	prepare_command(interpreter, argv + 2);
+	if (atoi(getenv("SLURM_TASK_PID") ?: "0") != getpid())
 		start_unmanaged(); /* the script has started itself again */
+	block_all_but_sigterm(&original_mask);
+	if (id == NULL && (id = ticket_awaited_job()) != NULL)
+		await_job(argv, id, ticket_is_of_restart() ? "restart" : "move");
 	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, &original_mask);
+	sigprocmask(SIG_SETMASK, &all, NULL);
 	prctl(PR_SET_NAME, "fulcrum-slurm"); /* BatchProxy.java searches this name */
 	if (id == NULL && ticket_network_job() != NULL)
 		script = start_in_network(ticket_network_job());
@@ -238,7 +263,11 @@ void proxy_run(char **argv)
 	}
 	follow(signals, script);
 	status = witness_status(!is_leaving(script));
-	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) {
 		await_requeue(signals);
+		block_all_but_sigterm(NULL);
+		if ((id = ticket_stored_job()) != NULL)
+			await_job(argv, id, "start");
+	}
 	end_like(status);
 }

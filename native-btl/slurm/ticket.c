@@ -17,43 +17,54 @@
 /* See Ticket.java. */
 #define TICKET_PREFIX "fulcrum:job="
 #define CLOSED_TICKET ",state=running"
+#define PROTECTED_TICKET ",state=protected"
 
-enum { ANSWER_TIMEOUT_MILLIS = 45000, FIRST_START_TIMEOUT_MILLIS = 3000, TIMEOUT_SECONDS = 1800 };
+enum { ANSWER_TIMEOUT_MILLIS = 45000, FIRST_START_TIMEOUT_MILLIS = 3000, TIMEOUT_SECONDS = 1800, POLL_SECONDS = 2 };
 
 enum { ID_BYTES = 64 };
 
+/* LATER means that the node works, but cannot decide yet. */
+enum reply { SILENCE, LATER, ANSWER };
+
 static char job[ID_BYTES], network_job[ID_BYTES];
+static bool restarts;
 
 static void take_id(char id[ID_BYTES], const char *text)
 {
 	snprintf(id, ID_BYTES, "%.*s", (int)strspn(text, "-abcdefghijklmnopqrstuvwxyz0123456789"), text);
 }
 
-/* Returns whether the node has answered. Prints its warning. */
-static bool ask_node(long timeout_millis)
+/* Stores the fields of the node's answer, and prints its warning. */
+static enum reply ask_node(const char *verb, long timeout_millis)
 {
-	static const char request[] = "{\"verb\":\"slurm-start\"}\n";
 	struct conversation node;
-	char buffer[1024];
-	const char *answer = NULL, *id = NULL, *network, *warning;
+	char request[64], buffer[1024];
+	const char *answer = NULL, *field;
+	int length = snprintf(request, sizeof(request), "{\"verb\":\"%s\"}\n", verb);
 
 	if (!conversation_open(&node, buffer, sizeof(buffer), timeout_millis))
-		return false;
-	if (conversation_send(&node, request, strlen(request)))
+		return SILENCE;
+	if (conversation_send(&node, request, (size_t)length))
 		answer = conversation_receive(&node);
-	if (answer != NULL && json_true(answer, "\"ok\"") && (id = json_field(answer, "\"job\"")) != NULL) {
-		take_id(job, id + 1);
-		if ((network = json_field(answer, "\"network\"")) != NULL)
-			take_id(network_job, network + 1);
-		warning = json_field(answer, "\"warning\"");
-		if (warning != NULL)
-			fprintf(stderr, "fulcrum: %.*s\n", json_quoted_length(warning + 1), warning + 1);
-	}
 	conversation_close(&node);
-	return id != NULL;
+	if (answer == NULL)
+		return SILENCE;
+	if (!json_true(answer, "\"ok\""))
+		return strstr(answer, "\"code\":\"not-now\"") != NULL ? LATER : SILENCE;
+	if ((field = json_field(answer, "\"job\"")) != NULL)
+		take_id(job, field + 1);
+	if ((field = json_field(answer, "\"network\"")) != NULL)
+		take_id(network_job, field + 1);
+	if ((field = json_field(answer, "\"warning\"")) != NULL)
+		fprintf(stderr, "fulcrum: %.*s\n", json_quoted_length(field + 1), field + 1);
+	restarts = json_true(answer, "\"restarts\"");
+	return ANSWER;
 }
 
-/* Returns whether Slurm has answered. For the last task of an array, squeue also lists the other tasks. */
+/*
+ * Returns whether Slurm's answer decides. Only a node knows whether a protected job has a checkpoint. For the last task
+ * of an array, squeue also lists the other tasks.
+ */
 static bool ask_slurm(void)
 {
 	static const char command[] = "PATH=$PATH:/usr/bin:/usr/local/bin; unset $(env | sed -n 's/^\\(SQUEUE_[A-Z]*\\)=.*/\\1/p'); "
@@ -69,8 +80,8 @@ static bool ask_slurm(void)
 
 		if (atol(line) != id)
 			continue;
-		has_answered = true;
-		if (ticket != NULL && strstr(ticket, CLOSED_TICKET) == NULL)
+		has_answered = ticket == NULL || strstr(ticket, PROTECTED_TICKET) == NULL;
+		if (has_answered && ticket != NULL && strstr(ticket, CLOSED_TICKET) == NULL)
 			take_id(job, ticket + strlen(TICKET_PREFIX));
 	}
 	free(line);
@@ -79,24 +90,55 @@ static bool ask_slurm(void)
 	return has_answered;
 }
 
+static const char *await_decision(const char *verb)
+{
+	time_t last_news = time(NULL);
+	enum reply reply;
+
+	while ((reply = ask_node(verb, ANSWER_TIMEOUT_MILLIS)) == LATER || (reply == SILENCE && !ask_slurm())) {
+		last_news = reply == LATER ? time(NULL) : last_news;
+		if (time(NULL) - last_news > TIMEOUT_SECONDS)
+			errx(EX_UNAVAILABLE, "Fulcrum has not answered for 30 min, and the job may have run already");
+		sleep(POLL_SECONDS);
+	}
+	return job[0] == '\0' ? NULL : job;
+}
+
 const char *ticket_awaited_job(void)
 {
 	const char *reservation = getenv("SLURM_JOB_RESERVATION") ?: "";
-	time_t start = time(NULL);
 
 	if (strncmp(reservation, RESERVATION_PREFIX "j-", strlen(RESERVATION_PREFIX "j-")) == 0)
 		return reservation + strlen(RESERVATION_PREFIX);
-	if (getenv("SLURM_RESTART_COUNT") == NULL) {
-		if (!ask_node(FIRST_START_TIMEOUT_MILLIS) && strcmp(getenv("FULCRUM_NETWORK") ?: "", "on") == 0)
-			fputs("fulcrum: the job runs without a job network, because the node has not answered\n", stderr);
-		return NULL;
-	}
-	while (!ask_node(ANSWER_TIMEOUT_MILLIS) && !ask_slurm()) {
-		if (time(NULL) - start > TIMEOUT_SECONDS)
-			errx(EX_UNAVAILABLE, "neither Fulcrum nor squeue has answered for 30 min, so the job may have run already");
-		sleep(1);
-	}
-	return job[0] == '\0' ? NULL : job;
+	if (getenv("SLURM_RESTART_COUNT") != NULL)
+		return await_decision("slurm-start");
+	if (ask_node("slurm-start", FIRST_START_TIMEOUT_MILLIS) != ANSWER && strcmp(getenv("FULCRUM_NETWORK") ?: "", "on") == 0)
+		fputs("fulcrum: the job runs without a job network, because the node has not answered\n", stderr);
+	return NULL;
+}
+
+bool ticket_is_of_restart(void)
+{
+	return restarts;
+}
+
+static bool wants_protection(void)
+{
+	return *(getenv("FULCRUM_PROTECT") ?: "") != '\0';
+}
+
+const char *ticket_stored_job(void)
+{
+	return wants_protection() ? await_decision("slurm-killed") : NULL;
+}
+
+bool ticket_job_is_aborted(void)
+{
+	enum reply reply = SILENCE;
+
+	while (wants_protection() && (reply = ask_node("slurm-signal", ANSWER_TIMEOUT_MILLIS)) == LATER)
+		sleep(POLL_SECONDS);
+	return reply == ANSWER && restarts;
 }
 
 const char *ticket_network_job(void)

@@ -2,6 +2,8 @@
 #ifndef FULCRUM_SLURM_TICKET_H
 #define FULCRUM_SLURM_TICKET_H
 
+#include <stdbool.h>
+
 /*
  * Returns the id in Fulcrum of the job to wait for, or NULL. After a requeue, this asks the node, or else Slurm. If
  * neither answers for 30 min, the process ends, because a script must never run twice.
@@ -10,5 +12,14 @@ const char *ticket_awaited_job(void);
 
 /* After ticket_awaited_job: returns the id that a new job gets if it must start in a job network, or NULL. */
 const char *ticket_network_job(void);
+
+/* After ticket_awaited_job: returns whether that job continues from a checkpoint. */
+bool ticket_is_of_restart(void);
+
+/* After the script was killed: returns the id of the job if it is only stored for its first checkpoint, or NULL. */
+const char *ticket_stored_job(void);
+
+/* After SIGTERM: returns whether Slurm has requeued a protected job. The node has then killed the job's processes. */
+bool ticket_job_is_aborted(void);
 
 #endif

@@ -31,7 +31,7 @@ local function has_opted_out(job_desc, script)
 end
 
 -- Changes only the first line, so that line numbers stay the same.
-function fulcrum_add_proxy(job_desc)
+local function add_proxy(job_desc)
     local script = job_desc.script or ""
     local interpreter, rest = script:match("^#![ \t]*(/[^\n]*)(.*)$")
     if not interpreter or runs_in_container(job_desc) or has_opted_out(job_desc, script) then
@@ -39,6 +39,14 @@ function fulcrum_add_proxy(job_desc)
     end
     if script:sub(1, #proxy) ~= proxy and #proxy + #interpreter <= max_line_bytes then
         job_desc.script = proxy .. interpreter .. rest
+    end
+end
+
+function fulcrum_add_proxy(job_desc)
+    add_proxy(job_desc)
+    local script = job_desc.script or ""
+    if script ~= "" and script:sub(1, #proxy) ~= proxy and (job_desc.environment.FULCRUM_PROTECT or "") ~= "" then
+        slurm.log_user("fulcrum: the job will be unprotected, because it gets no proxy")
     end
 end
 

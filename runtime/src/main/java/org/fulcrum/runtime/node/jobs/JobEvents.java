@@ -151,6 +151,28 @@ public final class JobEvents {
                 List.of()));
     }
 
+    /**
+     * Records that a job which must be protected has no usable checkpoint. The cause may name files, so it is a
+     * warning.
+     */
+    synchronized void unprotected(Job job, String cause) {
+        LOG.warn(LogEvent.JOB_UNPROTECTED, "job {} runs unprotected: {}", job.label(), cause);
+        long now = System.nanoTime();
+        failedAtNanos.values().removeIf(at -> now - at > REPEAT_NANOS);
+        if (failedAtNanos.putIfAbsent(job.id() + " unprotected", now) == null) {
+            archive.accept(new JobEvent(
+                    job,
+                    ClusterEvent.Kind.MOVE,
+                    ClusterEvent.Result.FAILED,
+                    Job.CHECKPOINT,
+                    "",
+                    false,
+                    "",
+                    "runs unprotected",
+                    List.of(cause)));
+        }
+    }
+
     void resolved(JobMoves.OpenMove move, boolean resumes, Caller caller) {
         String text = "was in doubt; the frozen copy is " + (resumes ? "resumed" : "discarded");
         LOG.warn(LogEvent.JOB_RESOLVED, "job {} {} by {}", move.job().id(), text, caller);

@@ -35,7 +35,7 @@ record JobListing(
         Supplier<List<ProcessStatus>> managed,
         Function<String, AwayUsage> usageAway,
         Function<Job, Optional<String>> waits,
-        ProtectedJobs protection) {
+        Function<Job, ProtectionState> protections) {
     /** Returns the jobs that a reader may see: the job with this id, or all jobs if the id is empty. */
     List<JobRow> rows(String id, Visibility view) {
         // An arriving job gets its entry before its move ends. So the moves are read first.
@@ -78,6 +78,7 @@ record JobListing(
     }
 
     private JobRow living(Job job, Optional<JobMoves.OpenMove> move, List<JobRow.Member> processes, Visibility view) {
+        ProtectionState protection = protections.apply(job);
         Optional<String> doubt = move.flatMap(JobMoves.OpenMove::doubt);
         String state = doubt.isPresent()
                 ? JobRow.IN_DOUBT
@@ -98,7 +99,7 @@ record JobListing(
                 null,
                 doubt.or(() -> waits.apply(job).map(text -> "it " + text))
                         .or(() -> protection
-                                .problemOf(job)
+                                .problem()
                                 .filter(_ -> state.equals(JobRow.RUNNING))
                                 .map(text -> view.reader().seesArgumentsOf(job.uid()) ? text : "its checkpoints fail"))
                         .orElse(""),
@@ -107,7 +108,7 @@ record JobListing(
                 scratchReturn(job, view),
                 null,
                 JobRow.partsOf(job),
-                protection.checkpointOf(job).orElse(null));
+                protection.checkpoint().orElse(null));
     }
 
     private JobRow closed(JobEntry entry, Visibility view) {

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -49,6 +50,10 @@ final class JobRegistry implements JobSource, AutoCloseable {
     private final JobMoves moves;
     private final String boot;
     private final Consumer<Job> onLoss;
+
+    /** Gets a job whose first process has ended, and runs the recording of that end, perhaps later. */
+    private final BiConsumer<Job, Runnable> beforeEnd;
+
     private final JobMembers members = new JobMembers();
     private final ExitWatch exits = new ExitWatch();
     private final SecureRandom random = new SecureRandom();
@@ -58,11 +63,17 @@ final class JobRegistry implements JobSource, AutoCloseable {
     private final List<JobEntry> inherited;
     private volatile boolean closed;
 
-    JobRegistry(Path stateDirectory, JobMoves moves, String boot, Consumer<Job> onLoss) {
+    JobRegistry(
+            Path stateDirectory,
+            JobMoves moves,
+            String boot,
+            Consumer<Job> onLoss,
+            BiConsumer<Job, Runnable> beforeEnd) {
         this.table = new JobTable(stateDirectory);
         this.moves = moves;
         this.boot = boot;
         this.onLoss = onLoss;
+        this.beforeEnd = beforeEnd;
         inherited = table.all().stream().filter(JobEntry::isRunning).toList();
         inherited.stream()
                 .filter(entry -> entry.boot().equals(boot))
@@ -203,8 +214,9 @@ final class JobRegistry implements JobSource, AutoCloseable {
     }
 
     private void watch(Job job) {
-        if (!exits.add(job.firstPid(), job.firstStartTicks(), status -> end(job, status, false))) {
-            end(job, OptionalInt.empty(), false);
+        Consumer<OptionalInt> onExit = status -> beforeEnd.accept(job, () -> end(job, status, false));
+        if (!exits.add(job.firstPid(), job.firstStartTicks(), onExit)) {
+            onExit.accept(OptionalInt.empty());
         }
         unsynced.set(true);
         exits.wake();

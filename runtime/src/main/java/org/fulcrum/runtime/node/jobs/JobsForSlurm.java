@@ -20,6 +20,7 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.node.requeue.LocalJobs;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -67,6 +68,19 @@ record JobsForSlurm(
     @Override
     public List<Job> storedJobs() throws OperatorException {
         return StoredJobs.slurmJobs(stored.get().entries(""));
+    }
+
+    @Override
+    public List<StoreEntry> storeEntries(String jobId) throws OperatorException {
+        return stored.get().entries(jobId);
+    }
+
+    @Override
+    public Optional<String> livingHome(String jobId) {
+        return site.survey(jobId, Caller.runtimeOf(self)).latest().stream()
+                .filter(row -> !row.processes().isEmpty())
+                .map(JobRow::home)
+                .findFirst();
     }
 
     @Override

@@ -89,7 +89,12 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
         self = parts.membership.name();
         site = new SiteJobs(parts.membership);
         events = new JobEvents(parts.archive::jobChanged);
-        registry = new JobRegistry(config.current().stateDirectory(), parts.moves, ProcFs.currentBoot(), events::lost);
+        registry = new JobRegistry(
+                config.current().stateDirectory(),
+                parts.moves,
+                ProcFs.currentBoot(),
+                events::lost,
+                (job, record) -> slurm().ends().decide(job, record));
         slurm = new SlurmJobs(
                 self,
                 parts.moves,
@@ -98,7 +103,11 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 config.current(),
                 () -> config.current().slurm());
         protection = new ProtectedJobs(
-                registry, parts.moves, this::stored, () -> storeWatch().checkSoon());
+                registry,
+                parts.moves,
+                events,
+                slurm.protection()::checkpointObstacle,
+                () -> storeWatch().checkSoon());
         listing = new JobListing(
                 self,
                 registry,
@@ -106,7 +115,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 parts.engine::homeProcesses,
                 parts.slurm::usageAway,
                 job -> slurm.transportOf(job).waitOf(job).map(JobWait::text),
-                protection);
+                protection::stateOf);
         overview = new JobOverview(listing, slurm::transportOf);
         JobMover mover = new JobMover(
                 registry,
@@ -177,6 +186,10 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
 
     public ProtectedJobs protection() {
         return protection;
+    }
+
+    public ProtectionStarts protectionStarts() {
+        return new ProtectionStarts(registry, parts.moves, stored, slurm.protection(), protection);
     }
 
     public JobEvents events() {

@@ -60,6 +60,8 @@ record StoredJobs(
     /** A stored job cannot handle a signal. So only the signals count that ask a program to end. */
     private static final Set<Integer> ENDING_SIGNALS = Set.of(SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGTERM);
 
+    private static final JobStorage.ResumeOptions FIRST_RESUME =
+            new JobStorage.ResumeOptions(true, false, MoveCause.PLACEMENT);
     private static final int MAX_PROBLEMS = 20;
     private static final Logger LOG = LoggerFactory.getLogger(StoredJobs.class);
 
@@ -239,21 +241,29 @@ record StoredJobs(
     /** Resumes a new protected job without an event. After a failure, the job waits for room like any stored job. */
     void resumeNewJob(String id) {
         try {
-            MoveResult result = moves.storage()
-                    .resume(
-                            controlledEntry(id, Caller.runtimeOf(self)),
-                            new JobStorage.ResumeOptions(true, false, MoveCause.PLACEMENT));
+            MoveResult result = moves.storage().resume(controlledEntry(id, Caller.runtimeOf(self)), FIRST_RESUME);
             LOG.debug("the new protected job {} {}", id, result.describe());
         } catch (OperatorException e) {
             LOG.debug("the new protected job {} stays stored", id, e);
         }
     }
 
-    /** Resumes a job that Slurm has started on this node. */
+    /**
+     * Resumes a job that Slurm has started on this node. The first resume of a protected job is an event only if it
+     * fails.
+     */
     MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles) throws OperatorException {
         Caller runtime = Caller.runtimeOf(self);
-        return resumeHere(
-                controlledEntry(id, runtime), new JobRequest.Resume(id, self, acceptsChangedFiles, false), runtime);
+        StoreEntry entry = controlledEntry(id, runtime);
+        Optional<Job> starting = entry.label().map(StoredJob::job).filter(job -> job.isProtected() && job.epoch() == 1);
+        if (starting.isEmpty()) {
+            return resumeHere(entry, new JobRequest.Resume(id, self, acceptsChangedFiles, false), runtime);
+        }
+        MoveResult result = moves.storage().resume(entry, FIRST_RESUME);
+        if (!result.succeeded()) {
+            events.resumeEnded(starting.get().atNextHome(), self, result, "");
+        }
+        return result;
     }
 
     private MoveResult resumeHere(StoreEntry entry, JobRequest.Resume request, Caller caller) throws OperatorException {

@@ -85,6 +85,8 @@ public final class LocalVerbs implements VerbHandler {
             case "best-nodes" -> NodeVerbs.bestNodes(member, fields, caller.pid());
             case "slurm-prolog" -> SlurmVerbs.prolog(member, user);
             case "slurm-start" -> SlurmVerbs.start(member, caller);
+            case "slurm-killed" -> SlurmVerbs.killed(member, caller);
+            case "slurm-signal" -> SlurmVerbs.signal(member, caller);
             case "slurm-network" -> SlurmVerbs.network(member, caller);
             case "slurm-waits" -> SlurmVerbs.waits(member, access.viewOf(user));
             case "reboot" -> NodeVerbs.reboot(member, fields, user);
@@ -183,7 +185,7 @@ public final class LocalVerbs implements VerbHandler {
         answer.add("environment", environment);
         boolean best = fields.flag("best");
         if (protection.isPresent()) {
-            member.nodeParts().orElseThrow().jobs().protection().protect(pid, protection.get());
+            member.nodeParts().orElseThrow().jobs().protectionStarts().protect(pid, protection.get());
             answer.addProperty("protects", true);
         } else if (!here.isBest()) {
             member.nodeParts()

@@ -27,14 +27,16 @@ final class ProtectionRequest {
         Duration interval = Durations.parse(text.get())
                 .filter(time -> time.compareTo(MIN_INTERVAL) >= 0 && time.compareTo(MAX_INTERVAL) <= 0)
                 .orElseThrow(() -> new OperatorException(
-                        "bad-request", "--protect takes a time from 1s to 30d with its unit, such as 10m"));
+                        "bad-request",
+                        "--protect and FULCRUM_PROTECT take a time from 1s to 30d with its unit, such as 10m"));
         List<String> words = Stream.of(fields.textOrEmpty("protectExcept").split(","))
                 .filter(word -> !word.isEmpty())
                 .toList();
         if (words.size() > MAX_EXCEPTIONS || words.stream().anyMatch(word -> !isPath(word))) {
             throw new OperatorException(
                     "bad-request",
-                    "--protect-except takes at most " + MAX_EXCEPTIONS + " paths of at most 1,024 bytes");
+                    "--protect-except and FULCRUM_PROTECT_EXCEPT take at most " + MAX_EXCEPTIONS
+                            + " paths of at most 1,024 bytes");
         }
         return Optional.of(new Protection(
                 interval.toMillis(),

@@ -16,7 +16,7 @@ import org.fulcrum.runtime.security.Caller;
 
 /**
  * Handles the requests about Slurm at the local socket: {@code slurm-prolog}, {@code slurm-start},
- * {@code slurm-network} and {@code slurm-waits}.
+ * {@code slurm-killed}, {@code slurm-signal}, {@code slurm-network} and {@code slurm-waits}.
  */
 final class SlurmVerbs {
     private SlurmVerbs() {}
@@ -36,9 +36,28 @@ final class SlurmVerbs {
         SlurmJobs.Start start = jobs.slurm()
                 .answerProxy(caller.pid(), caller.uid(), () -> jobs.starts().plannedBy(caller.pid(), caller.uid()));
         JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(start.job().orElse("")));
+        if (start.restarts()) {
+            answer.addProperty("restarts", true);
+        }
         start.network().ifPresent(id -> answer.addProperty("network", id));
         start.warning().ifPresent(text -> answer.addProperty("warning", text));
         return answer;
+    }
+
+    /** Tells a proxy whose script was killed whether the job is only stored for its first checkpoint. */
+    static JsonObject killed(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        return LocalReplies.ok(
+                "job",
+                new JsonPrimitive(jobsOf(member)
+                        .slurm()
+                        .answerKill(caller.pid(), caller.uid())
+                        .orElse("")));
+    }
+
+    /** Tells a proxy that has got SIGTERM whether its job restarts from a checkpoint. */
+    static JsonObject signal(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        return LocalReplies.ok(
+                "restarts", new JsonPrimitive(jobsOf(member).slurm().answerSignal(caller.pid(), caller.uid())));
     }
 
     /** Starts the parts for a proxy that has got the id of a job with a job network. */

@@ -20,6 +20,8 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -91,7 +93,22 @@ final class Arrivals {
             if (job.isEmpty()) {
                 return;
             }
-            Optional<Ticket> ticket = Ticket.of(job.get()).filter(Ticket::isOpen);
+            Optional<Ticket> present = Ticket.of(job.get());
+            if (present.filter(Ticket::isOfRestart).isPresent() && hasRestartedTooOften(jobId)) {
+                giveUp(
+                        job.get(),
+                        jobId,
+                        Obstacle.RESTART.blocker("it has restarted " + StoredJob.Checkpoint.MAX_RESTARTS
+                                + " times from the same checkpoint"));
+                return;
+            }
+            if (present.filter(found -> found.state() == Ticket.State.PROTECTED
+                            && found.restarts() < job.get().restarts())
+                    .isPresent()) {
+                Tickets.reopen(slurmId); // otherwise, an early end of the job would count as a further requeue
+                continue;
+            }
+            Optional<Ticket> ticket = present.filter(Ticket::isOpen);
             Optional<Reason> failure = attempt(
                     jobId,
                     ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE))
@@ -112,6 +129,18 @@ final class Arrivals {
                 return;
             }
             LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    private boolean hasRestartedTooOften(String jobId) throws IOException {
+        try {
+            return context.jobs().storeEntries(jobId).stream()
+                    .filter(StoreEntry::isJob)
+                    .flatMap(entry -> entry.label().stream())
+                    .flatMap(label -> label.checkpoint().stream())
+                    .anyMatch(checkpoint -> checkpoint.restarts() >= StoredJob.Checkpoint.MAX_RESTARTS);
+        } catch (OperatorException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -225,8 +254,8 @@ final class Arrivals {
 
     /** The job stays stored. It waits for a person if the cause lies in the job, and else for another node. */
     private void giveUp(SlurmJob job, String jobId, Reason cause) throws IOException {
-        boolean needsPerson = cause.code().equals(Obstacle.CHANGED_FILE.code())
-                || cause.code().equals(Obstacle.STORAGE.code());
+        boolean needsPerson = Stream.of(Obstacle.CHANGED_FILE, Obstacle.STORAGE, Obstacle.RESTART)
+                .anyMatch(kind -> kind.code().equals(cause.code()));
         LOG.warn(
                 LogEvent.SLURM_FAILED,
                 "job {} cannot resume on this node, and {}: {}",
@@ -237,6 +266,7 @@ final class Arrivals {
                 .filter(Ticket::isOpen)
                 .orElseGet(() -> Ticket.issue(job, jobId, Ticket.State.HELD, Set.of(), System.currentTimeMillis()))
                 .withRestarts(job.restarts())
+                .without(Ticket.Flag.RESTART)
                 .with(Ticket.State.HELD);
         SlurmController.change(job.id(), now -> List.of(TicketSettings.comment(now, ticket)));
         SlurmController.requeue(job, true);

@@ -26,7 +26,7 @@ final class HandoverWarnings {
      */
     static List<String> ofScript(String script, boolean hasStepManager) {
         List<String> warnings = new ArrayList<>();
-        if (SRUN.matcher(script).find()) {
+        if (containsSrun(script)) {
             warnings.add(
                     hasStepManager
                             ? "the script contains srun, which would ask the old node after the move; let the script unset SLURM_STEPMGR"
@@ -39,6 +39,10 @@ final class HandoverWarnings {
                 .ifPresent(found -> warnings.add("the script contains " + found.group(1)
                         + ", but Slurm's variables will still name the old node"));
         return warnings;
+    }
+
+    static boolean containsSrun(String script) {
+        return SRUN.matcher(script).find();
     }
 
     /** Returns a warning if a thread uses only some of the job's processors. */

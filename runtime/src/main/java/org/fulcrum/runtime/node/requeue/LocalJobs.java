@@ -3,12 +3,14 @@ package org.fulcrum.runtime.node.requeue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
 /**
@@ -43,6 +45,12 @@ public interface LocalJobs {
     /** Returns the jobs in the checkpoint directory. */
     List<Job> storedJobs() throws OperatorException;
 
+    /** Returns the directories of one job in the checkpoint directory, or all of them if the id is empty. */
+    List<StoreEntry> storeEntries(String jobId) throws OperatorException;
+
+    /** Returns the node that answers that a job lives there. */
+    Optional<String> livingHome(String jobId);
+
     /** Stores a job without the order of a person, and records the event. */
     MoveResult hibernate(Job job, MoveCause cause, String reason) throws OperatorException;
 
@@ -58,7 +66,10 @@ public interface LocalJobs {
     /** Removes a directory with the rights of a job's user. */
     void removeTree(Job job, String path);
 
-    /** Tells the home of a Slurm job that Slurm preempts the job. The node has its name in Slurm. Does not wait. */
+    /**
+     * Tells the home of a Slurm job that Slurm preempts the job, or has requeued it. The node has its name in Slurm.
+     * Does not wait.
+     */
     void reportPreemption(String node, String slurmId);
 
     /** Returns whether this node is the one of its site that searches for preempted jobs. */

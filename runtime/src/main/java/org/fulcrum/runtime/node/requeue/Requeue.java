@@ -87,6 +87,11 @@ final class Requeue {
         return state.hasRequeued();
     }
 
+    /** Returns whether the handover may have requeued the job, also in an earlier runtime. */
+    boolean mayHaveRequeued() {
+        return state.record().stage() == RequeueRecord.Stage.REQUEUING || state.hasRequeued();
+    }
+
     /** Lets the job get an allocation on this node again. Returns the former target. */
     String cancel(String by) {
         state.cancel(by);

@@ -99,8 +99,7 @@ record RequeueCheck(
                     "cannot change its node: "
                             + settings.trackingObstacle().get().describe());
         }
-        String mode = proxy.variable("SLURM_OPEN_MODE");
-        if (job.position() == 0 && (mode.isEmpty() ? !settings.appendsOutput() : !mode.startsWith("a"))) {
+        if (job.position() == 0 && !keepsOutput(proxy, settings)) {
             throw refusal(
                     job,
                     "would lose its output in a requeue; set JobFileAppend=1, and submit without --open-mode=truncate");
@@ -213,7 +212,13 @@ record RequeueCheck(
         return isLate ? Optional.of("has reached its time limit") : Optional.empty();
     }
 
-    private static String script(SlurmSettings settings, String self, Job job) {
+    /** Returns whether Slurm appends to a job's output after a requeue. */
+    static boolean keepsOutput(BatchProxy proxy, SlurmSettings settings) {
+        String mode = proxy.variable("SLURM_OPEN_MODE");
+        return mode.isEmpty() ? settings.appendsOutput() : mode.startsWith("a");
+    }
+
+    static String script(SlurmSettings settings, String self, Job job) {
         return KernelFiles.read(settings.spoolDirectory(self)
                 .resolve("job%05d".formatted(Long.parseLong(job.slurmId())), "slurm_script"));
     }

@@ -51,6 +51,9 @@ public final class SlurmJobs implements AutoCloseable {
     private final Tenants tenants;
     private final StoredSlurmJobs stored;
     private final SlurmNeeds needs;
+    private final AwaitedJobs awaited;
+    private final ProtectedEnds ends;
+    private final SlurmProtection protection;
     private long preemptionsNanos = System.nanoTime();
     private volatile boolean closed;
 
@@ -78,6 +81,10 @@ public final class SlurmJobs implements AutoCloseable {
         tenants = new Tenants(context, id -> requeues.of(id).isPresent() || arrivals.isArriving(id), this::totalTimeOf);
         stored = new StoredSlurmJobs(jobs);
         needs = new SlurmNeeds(requeues, watch);
+        awaited = new AwaitedJobs(jobs);
+        ends = new ProtectedEnds(
+                context, id -> requeues.of(id).filter(Requeue::mayHaveRequeued).isPresent());
+        protection = new SlurmProtection(context, cluster, ends);
     }
 
     private TotalTime totalTimeOf(BatchProxy proxy) {
@@ -140,6 +147,16 @@ public final class SlurmJobs implements AutoCloseable {
         return stored;
     }
 
+    /** Returns the rules for the checkpoints of jobs. */
+    public SlurmProtection protection() {
+        return protection;
+    }
+
+    /** Returns what decides about the ends of protected jobs. */
+    public ProtectedEnds ends() {
+        return ends;
+    }
+
     /** Returns what finds the needs of a drain. */
     public SlurmNeeds needs() {
         return needs;
@@ -162,10 +179,11 @@ public final class SlurmJobs implements AutoCloseable {
      * The answer to a proxy that starts.
      *
      * @param job the job for which the proxy must wait; empty if it must start the script
+     * @param restarts whether that job continues from a checkpoint
      * @param network the id of the new job, if its script must start in a job network
      * @param warning a line for the job's output
      */
-    public record Start(Optional<String> job, Optional<String> network, Optional<String> warning) {}
+    public record Start(Optional<String> job, boolean restarts, Optional<String> network, Optional<String> warning) {}
 
     /** Returns what starts jobs in a job network. */
     public NetworkStarts networks() {
@@ -174,46 +192,64 @@ public final class SlurmJobs implements AutoCloseable {
 
     /** Answers the proxy with this pid. {@code planned} returns a new job for that proxy. */
     public Start answerProxy(int pid, int uid, Supplier<Job> planned) throws OperatorException {
-        Optional<BatchProxy> proxy = BatchProxy.of(pid);
-        if (proxy.isEmpty() || !SlurmController.isInstalled()) {
-            throw new OperatorException(Obstacle.SLURM.code(), "this node does not see the caller's job in Slurm");
-        }
+        BatchProxy proxy = proxyOf(pid);
         try {
-            Optional<String> job = proxy.get().variable("SLURM_RESTART_COUNT").isEmpty()
-                    ? Optional.empty()
-                    : awaitedJob(proxy.get().job().id(), uid);
-            return job.isPresent()
-                    ? new Start(job, Optional.empty(), Optional.empty())
-                    : firstStart(proxy.get(), planned);
+            Optional<AwaitedJobs.Awaited> job =
+                    isRequeued(proxy) ? awaited.afterRequeue(proxy.job().id(), uid) : Optional.empty();
+            return job.map(found ->
+                            new Start(Optional.of(found.id()), found.restarts(), Optional.empty(), Optional.empty()))
+                    .orElseGet(() -> firstStart(proxy, planned));
         } catch (IOException e) {
             throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    private static BatchProxy proxyOf(int pid) throws OperatorException {
+        return BatchProxy.of(pid)
+                .filter(_ -> SlurmController.isInstalled())
+                .orElseThrow(() -> new OperatorException(
+                        Obstacle.SLURM.code(), "this node does not see the caller's job in Slurm"));
+    }
+
+    private static boolean isRequeued(BatchProxy proxy) {
+        return !proxy.variable("SLURM_RESTART_COUNT").isEmpty();
+    }
+
+    /** Returns the job for which a proxy must wait, although its script was killed. */
+    public Optional<String> answerKill(int pid, int uid) throws OperatorException {
+        return awaited.afterKill(proxyOf(pid).job().id(), uid).map(AwaitedJobs.Awaited::id);
+    }
+
+    /**
+     * Answers a proxy that has got SIGTERM. Returns true if its job restarts from a checkpoint, and must not get the
+     * signal.
+     */
+    public boolean answerSignal(int pid, int uid) throws OperatorException {
+        String slurmId = proxyOf(pid).job().id();
+        Optional<Job> job = context.jobs().runningJobs().stream()
+                .filter(found -> found.slurmId().equals(slurmId) && found.uid() == uid && found.isProtected())
+                .findFirst();
+        try {
+            return job.isPresent() && ends.abortBeforeSignal(job.get());
+        } catch (IOException e) {
+            throw new OperatorException("not-now", Failures.describe(e));
         }
     }
 
     private Start firstStart(BatchProxy proxy, Supplier<Job> planned) {
         Optional<BatchProxy> asking = Optional.of(proxy).filter(_ -> NetworkStarts.isWanted(proxy, rules.get()));
         Optional<String> obstacle = asking.flatMap(NetworkStarts::obstacle).map(NetworkStarts.WITHOUT::concat);
+        Optional<String> repetition = Optional.of(
+                        "Slurm has requeued the job, which has no usable checkpoint, so its script starts from the beginning")
+                .filter(_ -> isRequeued(proxy)
+                        && !proxy.variable(SlurmProtection.VARIABLE).isEmpty());
         return new Start(
                 Optional.empty(),
+                false,
                 asking.filter(_ -> obstacle.isEmpty()).map(_ -> networks.plan(proxy, planned.get())),
-                Stream.concat(obstacle.stream(), totalTimeOf(proxy).warning().stream())
+                Stream.of(repetition, obstacle, totalTimeOf(proxy).warning())
+                        .flatMap(Optional::stream)
                         .reduce((first, second) -> first + "; " + second));
-    }
-
-    /** A controller that has crashed may have lost the ticket of a stored job. */
-    private Optional<String> awaitedJob(String slurmId, int uid) throws IOException, OperatorException {
-        Optional<Ticket> ticket = SlurmController.job(slurmId).flatMap(Ticket::of);
-        Optional<String> job = ticket.filter(Ticket::isOpen).map(Ticket::job);
-        if (job.isEmpty()) {
-            job = context.jobs().storedJobs().stream()
-                    .filter(found -> found.slurmId().equals(slurmId) && found.uid() == uid && found.position() == 0)
-                    .map(Job::id)
-                    .findFirst();
-        }
-        if (job.isEmpty() && ticket.isPresent()) {
-            Tickets.restoreLimit(slurmId);
-        }
-        return job;
     }
 
     /** Resumes a stored job if the process with this pid is in the job's new allocation. Does not wait. */
@@ -270,7 +306,7 @@ public final class SlurmJobs implements AutoCloseable {
         }
     }
 
-    /** Stores a job of this node that Slurm preempts. Does not wait. */
+    /** Stores a job of this node that Slurm preempts. Ends a protected job that has lost its allocation already. */
     public void preempt(String slurmId) {
         context.jobs().runningJobs().stream()
                 .filter(job -> job.slurmId().equals(slurmId)
@@ -281,7 +317,17 @@ public final class SlurmJobs implements AutoCloseable {
                                 .filter(proxy ->
                                         !proxy.variable("SLURM_JOB_NUM_NODES").equals("1"))
                                 .isEmpty())
-                .forEach(job -> Tenants.hibernate(context, job, MoveCause.PRIORITY, "Slurm preempts it"));
+                .forEach(this::preempt);
+    }
+
+    private void preempt(Job job) {
+        try {
+            if (!job.isProtected() || !ends.abortIfRequeued(job)) {
+                Tenants.hibernate(context, job, MoveCause.PRIORITY, "Slurm preempts it");
+            }
+        } catch (IOException e) {
+            LOG.debug("job {} continues until the next report", job.id(), e);
+        }
     }
 
     /**

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
@@ -142,10 +143,25 @@ final class SlurmParticipant implements JobParticipant {
         return sent.with(sent.image().mapThreads(thread -> ProcessorMasks.withMask(thread, new byte[0])));
     }
 
-    /** The keeper must store the status of a job that Slurm kills. */
+    /**
+     * The keeper must store the status of a job that Slurm kills. The guard must renew the lease of a job that Slurm
+     * suspends.
+     */
     @Override
-    public void afterBuild(int keeperPid) throws IOException {
-        JobGroups.move(keeperPid, keeperGroups);
+    public void afterBuild(int helperPid) throws IOException {
+        JobGroups.move(helperPid, keeperGroups);
+    }
+
+    @Override
+    public boolean mayRestartJob() {
+        return true;
+    }
+
+    @Override
+    public boolean hasWrittenLast(UserAgent agent, String path) {
+        return BatchProxy.find(self, job)
+                .filter(proxy -> SlurmOutput.hasNoOtherWriter(proxy, agent, path))
+                .isPresent();
     }
 
     /** The parent of the first part is its witness, which must end with the allocation. */

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.Recent;
@@ -42,7 +43,9 @@ public final class StoredSlurmJobs {
         NONE,
         /** The job's old node has not finished the handover. */
         QUEUE,
-        /** Somebody has cancelled the job in Slurm. */
+        /** Slurm has requeued a protected job. */
+        REOPEN,
+        /** Somebody has cancelled the job in Slurm, or a job that has died has reached its time limit. */
         END
     }
 
@@ -127,16 +130,17 @@ public final class StoredSlurmJobs {
 
     /** A job that Slurm has merely forgotten stays stored. */
     static Care careFor(SlurmJob job) {
-        if (job.state().equals("CANCELLED")) {
+        Optional<Ticket.State> state = Ticket.of(job).map(Ticket::state);
+        boolean hasDied = state.equals(Optional.of(Ticket.State.PROTECTED));
+        if (job.state().equals("CANCELLED") || hasDied && job.state().matches("TIMEOUT|DEADLINE")) {
             return Care.END;
         }
-        return job.isPending()
-                        && Ticket.of(job)
-                                .filter(ticket -> ticket.state() == Ticket.State.STORED)
-                                .isPresent()
-                        && job.reservation().isEmpty()
-                ? Care.QUEUE
-                : Care.NONE;
+        if (!job.isPending() || !job.reservation().isEmpty()) {
+            return Care.NONE;
+        }
+        return hasDied && !isHeld(job)
+                ? Care.REOPEN
+                : state.equals(Optional.of(Ticket.State.STORED)) ? Care.QUEUE : Care.NONE;
     }
 
     /** Looks after some stored jobs. One node of the site calls this regularly. */
@@ -159,6 +163,12 @@ public final class StoredSlurmJobs {
             case END -> jobs.endStored(job.id());
             case QUEUE ->
                 Tickets.queue(found.orElseThrow(), found.flatMap(Ticket::of).orElseThrow());
+            case REOPEN -> {
+                Tickets.reopen(job.slurmId());
+                Optional<SlurmJob> reopened =
+                        find(SlurmController.job(job.slurmId()).stream().toList(), job);
+                tend(job, reopened.filter(now -> careFor(now) == Care.QUEUE));
+            }
             case NONE -> {}
         }
     }
@@ -185,19 +195,26 @@ public final class StoredSlurmJobs {
     public MoveResult resume(Job job, long bytes, boolean acceptsChangedFiles) throws OperatorException {
         long startNanos = System.nanoTime();
         try {
+            Tickets.reopen(present(job).id());
             SlurmJob present = present(job);
             Ticket ticket =
                     Ticket.of(present).orElseThrow(() -> RequeueCheck.refusal(job, "has lost its AdminComment"));
-            if (present.isPending() && (ticket.state() == Ticket.State.HELD || acceptsChangedFiles)) {
+            if (present.isPending()
+                    && (ticket.state() == Ticket.State.HELD
+                            || isHeld(present) && ticket.isProtected()
+                            || acceptsChangedFiles)) {
                 Tickets.queue(
                         present,
-                        (acceptsChangedFiles ? ticket.with(Ticket.Flag.FORCE) : ticket).with(Ticket.State.STORED));
+                        (acceptsChangedFiles ? ticket.with(Ticket.Flag.FORCE) : ticket)
+                                .without(Ticket.Flag.RESTART)
+                                .with(Ticket.State.STORED));
             }
             while (true) {
                 LockSupport.parkNanos(POLL_NANOS);
                 present = present(job);
                 long passedNanos = System.nanoTime() - startNanos;
-                if (Ticket.of(present).filter(Ticket::isOpen).isEmpty()) {
+                if (Ticket.of(present).filter(Ticket::isOpen).isEmpty()
+                        && jobs.storeEntries(job.id()).stream().noneMatch(StoreEntry::isJob)) {
                     return new MoveResult.Moved(
                             new MoveCost(Job.STORAGE, present.nodeList(), bytes, passedNanos / 1e6, passedNanos / 1e6));
                 }

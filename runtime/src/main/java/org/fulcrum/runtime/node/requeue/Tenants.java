@@ -180,7 +180,7 @@ final class Tenants {
             return false;
         }
         if (found.filter(SlurmJob::isPending).isPresent()) {
-            Tickets.restoreLimit(job.slurmId());
+            Tickets.remove(job.slurmId(), job.id());
         }
         if (SlurmController.hasLocalProcess("fulcrum-epilog")) {
             tenant.dueMillis = now + RETRY_MILLIS;

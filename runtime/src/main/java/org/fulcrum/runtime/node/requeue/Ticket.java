@@ -18,7 +18,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * script.
  *
  * @param job the id in Fulcrum
- * @param restarts Slurm's count of requeues during the allocation that the job has left
+ * @param restarts Slurm's count of requeues during the allocation that the job has left, or in which it is protected
  * @param terms the job's settings before its first handover
  * @param leftSeconds the time that remains of the job's limit; 0 if it has no limit
  * @param moreSeconds the time that the job gets in addition when it resumes from storage
@@ -44,7 +44,9 @@ record Ticket(
         /** The job is stored, and waits in the queue. */
         QUEUED,
         /** The job is in an allocation. After another requeue, its script starts again. */
-        RUNNING
+        RUNNING,
+        /** The job is protected, and was in an allocation. After another requeue, it continues from its checkpoint. */
+        PROTECTED
     }
 
     /** The options of a job that waits. */
@@ -54,7 +56,11 @@ record Ticket(
         /** The job resumes even if its files have changed. */
         FORCE,
         /** The additional time counts against the job's total time. */
-        ROUND
+        ROUND,
+        /** The ticket must become {@link State#PROTECTED} in the next allocation. */
+        PROTECTED,
+        /** The job has died, and nobody has ordered its resume. */
+        RESTART
     }
 
     /**
@@ -75,16 +81,19 @@ record Ticket(
     /** Returns the ticket of a job that begins to leave its allocation. */
     static Ticket issue(SlurmJob slurmJob, String job, State state, Set<Flag> flags, long nowMillis) {
         Optional<Ticket> earlier = of(slurmJob).filter(ticket -> ticket.job.equals(job));
+        Optional<Terms> first = earlier.filter(
+                        ticket -> ticket.state != State.PROTECTED || ticket.terms.limitMinutes != 0)
+                .map(Ticket::terms);
         SlurmJob.Times times = slurmJob.times();
         boolean hasOneNode = slurmJob.demands().nodeCount() <= 1;
         Terms terms = new Terms(
-                earlier.map(ticket -> ticket.terms.limitMinutes).orElse(times.limitMinutes()),
-                earlier.map(ticket -> ticket.terms.minMinutes).orElse(times.minMinutes()),
+                first.map(Terms::limitMinutes).orElse(times.limitMinutes()),
+                first.map(Terms::minMinutes).orElse(times.minMinutes()),
                 slurmJob.nice(),
                 slurmJob.isRequeueable(),
                 hasOneNode ? 0 : slurmJob.demands().nodeCount(),
                 hasOneNode ? 0 : slurmJob.demands().perNode().processors());
-        return new Ticket(
+        Ticket issued = new Ticket(
                 job,
                 state,
                 slurmJob.restarts(),
@@ -96,6 +105,22 @@ record Ticket(
                         ? Math.max(0, times.startSeconds() + 60 * times.limitMinutes() - times.endSeconds())
                         : 0,
                 earlier.map(Ticket::grantedSeconds).orElse(0L));
+        return earlier.filter(Ticket::isProtected).isPresent() ? issued.with(Flag.PROTECTED) : issued;
+    }
+
+    /** Returns the ticket of a job whose protection begins. */
+    static Ticket ofProtected(SlurmJob slurmJob, String job) {
+        return new Ticket(job, State.PROTECTED, slurmJob.restarts(), new Terms(0, 0, 0, true), Set.of(), 0, 0, 0);
+    }
+
+    /**
+     * Returns the open ticket of a protected job that Slurm has requeued. The job keeps the time limit that Slurm gives
+     * it.
+     */
+    Ticket reopened(SlurmJob slurmJob) {
+        return issue(slurmJob, job, State.STORED, Set.of(Flag.RESTART), 0)
+                .withRestarts(restarts)
+                .withTime(0, 0);
     }
 
     /** Returns the value for {@link #leftSeconds}. {@code endMillis} is 0 for a job without a limit. */
@@ -172,7 +197,16 @@ record Ticket(
 
     /** Returns whether the job is between two allocations. */
     boolean isOpen() {
-        return state != State.RUNNING;
+        return state != State.RUNNING && state != State.PROTECTED;
+    }
+
+    boolean isProtected() {
+        return state == State.PROTECTED || flags.contains(Flag.PROTECTED);
+    }
+
+    /** Returns whether a stored job with this ticket has died, and would restart without the order of a person. */
+    boolean isOfRestart() {
+        return state == State.PROTECTED || flags.contains(Flag.RESTART);
     }
 
     boolean goesFirst() {
@@ -190,6 +224,18 @@ record Ticket(
                 restarts,
                 terms,
                 Stream.concat(flags.stream(), Stream.of(flag)).collect(Collectors.toSet()),
+                leftSeconds,
+                moreSeconds,
+                grantedSeconds);
+    }
+
+    Ticket without(Flag flag) {
+        return new Ticket(
+                job,
+                state,
+                restarts,
+                terms,
+                flags.stream().filter(other -> other != flag).collect(Collectors.toSet()),
                 leftSeconds,
                 moreSeconds,
                 grantedSeconds);

@@ -75,15 +75,19 @@ final class TicketSettings {
                 || terms.minMinutes() != job.times().minMinutes();
         Ticket rest = new Ticket(
                 ticket.job(),
-                Ticket.State.RUNNING,
-                0,
-                new Ticket.Terms(terms.limitMinutes(), terms.minMinutes(), 0, true),
+                ticket.isProtected() ? Ticket.State.PROTECTED : Ticket.State.RUNNING,
+                ticket.isProtected() ? job.restarts() : 0,
+                isNeeded
+                        ? new Ticket.Terms(terms.limitMinutes(), terms.minMinutes(), 0, true)
+                        : new Ticket.Terms(0, 0, 0, true),
                 flags,
                 0,
                 0,
                 ticket.grantedSeconds());
-        List<String> settings = new ArrayList<>(
-                List.of(isNeeded ? comment(job, rest) : "AdminComment=" + Ticket.without(job.adminComment())));
+        List<String> settings = new ArrayList<>(List.of(
+                isNeeded || ticket.isProtected()
+                        ? comment(job, rest)
+                        : "AdminComment=" + Ticket.without(job.adminComment())));
         if (endMillis != 0 && Math.abs(endMillis - job.times().endSeconds() * 1000) > 1000) {
             settings.add("EndTime=now+" + Math.max(2, (endMillis - nowMillis) / 1000));
         }

@@ -64,12 +64,27 @@ final class Tickets {
                         : List.of());
     }
 
-    /** Gives a job its whole time limit again, if Slurm has requeued it after it had moved. */
-    static void restoreLimit(String slurmId) throws IOException {
+    /** Opens the ticket of a protected job that Slurm has requeued. The job is then like any stored job. */
+    static void reopen(String slurmId) throws IOException {
         SlurmController.change(
                 slurmId,
                 job -> Ticket.of(job)
-                        .filter(ticket -> !ticket.isOpen() && (job.isPending() || job.isRunning()))
+                        .filter(ticket ->
+                                ticket.state() == Ticket.State.PROTECTED && job.restarts() > ticket.restarts())
+                        .map(ticket -> List.of(TicketSettings.comment(job, ticket.reopened(job))))
+                        .orElse(List.of()));
+    }
+
+    /**
+     * Removes the closed ticket of a job that cannot continue. If that job has moved, Slurm gets its whole time limit
+     * again.
+     */
+    static void remove(String slurmId, String jobId) throws IOException {
+        SlurmController.change(
+                slurmId,
+                job -> Ticket.of(job)
+                        .filter(ticket ->
+                                ticket.job().equals(jobId) && !ticket.isOpen() && (job.isPending() || job.isRunning()))
                         .map(ticket -> TicketSettings.restarted(job, ticket))
                         .orElse(List.of()));
     }

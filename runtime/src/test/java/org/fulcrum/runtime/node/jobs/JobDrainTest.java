@@ -35,7 +35,7 @@ class JobDrainTest {
     private final JobDrain drain;
 
     JobDrainTest(@TempDir Path directory) throws IOException {
-        registry = new JobRegistry(directory, moves, "", _ -> {});
+        registry = new JobRegistry(directory, moves, "", _ -> {}, (_, record) -> record.run());
         registry.start();
         moves.onLeft = registry::left;
         JobTargets targets = new JobTargets(() -> Stream.of("n2", "n3")

@@ -35,7 +35,7 @@ class JobRegistryTest {
 
     JobRegistryTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        registry = new JobRegistry(directory, moves, "first boot", lost::add);
+        registry = new JobRegistry(directory, moves, "first boot", lost::add, (_, record) -> record.run());
         registry.start();
     }
 
@@ -47,7 +47,7 @@ class JobRegistryTest {
 
     private void restart(String boot) {
         registry.close();
-        registry = new JobRegistry(directory, moves, boot, lost::add);
+        registry = new JobRegistry(directory, moves, boot, lost::add, (_, record) -> record.run());
         registry.start();
     }
 
@@ -63,13 +63,7 @@ class JobRegistryTest {
                         List::of,
                         _ -> AwayUsage.NONE,
                         _ -> Optional.empty(),
-                        new ProtectedJobs(
-                                registry,
-                                moves,
-                                () -> {
-                                    throw new UnsupportedOperationException("no job is stored");
-                                },
-                                () -> {}))
+                        _ -> new ProtectionState(Optional.empty(), ""))
                 .rows(job.id(), new Visibility(reader, isViewer));
     }
 

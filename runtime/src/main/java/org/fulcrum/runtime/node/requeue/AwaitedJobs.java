@@ -1,0 +1,89 @@
+package org.fulcrum.runtime.node.requeue;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.slurm.SlurmController;
+
+/** Finds out whether a proxy must start its script, or must wait for a job that has started before. Thread-safe. */
+record AwaitedJobs(LocalJobs jobs) {
+
+    /**
+     * A job for which a proxy must wait. With {@code restarts}, the job has died, and continues from its checkpoint.
+     */
+    record Awaited(String id, boolean restarts) {}
+
+    /**
+     * Returns the job of a proxy that starts after a requeue.
+     *
+     * @throws OperatorException {@code not-now} while the last copy of a protected job may still run
+     */
+    Optional<Awaited> afterRequeue(String slurmId, int uid) throws IOException, OperatorException {
+        Optional<Ticket> ticket = SlurmController.job(slurmId).flatMap(Ticket::of);
+        if (ticket.filter(Ticket::isOpen).isPresent()) {
+            return ticket.map(open -> new Awaited(open.job(), open.isOfRestart()));
+        }
+        Optional<String> protectedId = ticket.filter(Ticket::isProtected).map(Ticket::job);
+        if (protectedId.isPresent() && !jobs.canStore()) {
+            throw new OperatorException(
+                    Obstacle.STORAGE.code(),
+                    "the job may have a checkpoint, but this node has no checkpoint.directory");
+        }
+        // A controller that has crashed may have lost the ticket.
+        List<StoreEntry> entries = protectedId.isPresent()
+                ? jobs.storeEntries(protectedId.get()).stream()
+                        .filter(entry -> entry.user().uid() == uid)
+                        .toList()
+                : entriesOf(slurmId, uid);
+        Optional<StoreEntry> stored = entries.stream().filter(StoreEntry::isJob).findFirst();
+        if (stored.isPresent()) {
+            return Optional.of(new Awaited(stored.get().jobId(), protectedId.isPresent()));
+        }
+        Optional<String> home = entries.stream()
+                .filter(AwaitedJobs::mayBecomeJob)
+                .map(entry -> entry.lease().map(ImageLease::node).orElse(""))
+                .findFirst()
+                .or(() -> protectedId.flatMap(jobs::livingHome));
+        if (home.isPresent()) {
+            jobs.reportPreemption(SlurmController.slurmName(home.get()), slurmId);
+            throw new OperatorException("not-now", "the last copy of the job may still run");
+        }
+        if (ticket.isPresent()) {
+            Tickets.remove(slurmId, ticket.get().job());
+        }
+        return Optional.empty();
+    }
+
+    /** A listing may miss a lease that is being renamed. */
+    static boolean mayBecomeJob(StoreEntry entry) {
+        return entry.lease()
+                .map(lease -> lease.stage() == ImageLease.Stage.GUARDED)
+                .orElse(entry.label().isPresent());
+    }
+
+    /** Returns the job of a proxy whose script was killed, if that was the first step of its protection. */
+    Optional<Awaited> afterKill(String slurmId, int uid) throws OperatorException {
+        return entriesOf(slurmId, uid).stream()
+                .filter(StoreEntry::isJob)
+                .findFirst()
+                .map(entry -> new Awaited(entry.jobId(), false));
+    }
+
+    /** The youngest job is first. */
+    private List<StoreEntry> entriesOf(String slurmId, int uid) throws OperatorException {
+        return jobs.storeEntries("").stream()
+                .filter(entry -> entry.label()
+                        .map(StoredJob::job)
+                        .filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() == 0)
+                        .isPresent())
+                .sorted(Comparator.comparingLong(
+                        entry -> -entry.label().orElseThrow().job().startedMillis()))
+                .toList();
+    }
+}

@@ -1,0 +1,74 @@
+package org.fulcrum.runtime.node.requeue;
+
+import static org.fulcrum.runtime.abi.FileControl.SEEK_END;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.slurm.BatchProxy;
+
+/** Recognizes the changes that Slurm and the proxy make to the output of a job between two allocations. */
+final class SlurmOutput {
+
+    private static final int TAIL_BYTES = 1_024;
+
+    /** The line may follow an incomplete line of the job. Later releases of Slurm begin it with the time. */
+    private static final Pattern LAST_LINE =
+            Pattern.compile("(?:slurmstepd[^ :]*: |\\[[0-9T:.-]+] error: |fulcrum: )[^\\n]*\\n\\z");
+
+    private SlurmOutput() {}
+
+    /** Returns whether a path is an output of a proxy, and no other job has written to it last. */
+    static boolean hasNoOtherWriter(BatchProxy proxy, UserAgent agent, String path) {
+        boolean isOutput = Stream.of(1, 2)
+                .anyMatch(fd -> FileCalls.link(RUNTIME, "/proc/" + proxy.pid() + "/fd/" + fd)
+                        .equals(path));
+        return isOutput
+                && (isOfOneJob(
+                                FileCalls.name(path),
+                                proxy.job().id(),
+                                proxy.variable("SLURM_ARRAY_JOB_ID"),
+                                proxy.variable("SLURM_ARRAY_TASK_ID"))
+                        || endsWithLineOfSlurm(tail(agent, path)));
+    }
+
+    /**
+     * Returns whether Slurm has made a name from {@code %j}, or from {@code %A} and {@code %a}. The ids of the array
+     * may be empty.
+     */
+    static boolean isOfOneJob(String name, String slurmId, String arrayId, String taskId) {
+        List<String> numbers = new ArrayList<>(Pattern.compile("0*([0-9]+)")
+                .matcher(name)
+                .results()
+                .map(number -> number.group(1))
+                .toList());
+        // The last task of an array has the id of the array.
+        return numbers.contains(slurmId) && !slurmId.equals(arrayId)
+                || numbers.remove(arrayId) && numbers.contains(taskId);
+    }
+
+    static boolean endsWithLineOfSlurm(String text) {
+        return LAST_LINE.matcher(text).find();
+    }
+
+    private static String tail(UserAgent agent, String path) {
+        long fd = agent.call(Nr.OPEN, path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+        ByteBuffer bytes = struct(TAIL_BYTES);
+        long got = agent.call(
+                Nr.PREAD64, fd, bytes, TAIL_BYTES, Math.max(0, agent.call(Nr.LSEEK, fd, 0, SEEK_END) - TAIL_BYTES));
+        agent.call(Nr.CLOSE, fd);
+        return new String(head(bytes, (int) Math.max(0, got)), StandardCharsets.ISO_8859_1);
+    }
+}
