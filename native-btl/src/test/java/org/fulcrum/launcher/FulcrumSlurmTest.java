@@ -72,6 +72,21 @@ class FulcrumSlurmTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"10m, no node at", "1:00, must be a time"})
+    void scriptThatCannotBeProtectedRunsWithAWarning(String interval, String cause) throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            FakeNode.Run run = runBatch(node, "FULCRUM_PROTECT=" + interval, "grep SigBlk /proc/self/status; exit 7");
+            assertEquals(
+                    List.of(
+                            7,
+                            runBatch(node, "A=1", "grep SigBlk /proc/self/status")
+                                    .output()),
+                    List.of(run.status(), run.output()));
+            assertTrue(run.errors().contains(cause) && run.errors().contains("it is unprotected"), run.errors());
+        }
+    }
+
     @Test
     void prologSucceedsWithoutANode() throws Exception {
         try (FakeNode node = new FakeNode(directory)) {
@@ -95,7 +110,7 @@ class FulcrumSlurmTest {
 
     /** The proxy that waits ends at SIGTERM, and has started no script. */
     @ParameterizedTest
-    @CsvSource({"queued, ''", "running, started"})
+    @CsvSource({"queued, ''", "protected, ''", "running, started"})
     void withoutANodeTheTicketInSlurmDecides(String state, String output) throws Exception {
         Path squeue = Files.writeString(
                 directory.resolve("squeue"),
