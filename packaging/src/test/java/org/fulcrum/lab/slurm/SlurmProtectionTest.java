@@ -244,6 +244,29 @@ class SlurmProtectionTest extends SlurmSite {
     }
 
     @Test
+    void restartOfOneTaskKeepsTheLinesOfAnotherInTheirCommonOutput() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "", PAUSE)) {
+            String array = job.submit(
+                    PROTECT
+                            + "--array 1-2 -o all -e err%a --wrap 'echo own >&2; echo task $SLURM_ARRAY_TASK_ID; until [ -e go ]; do sleep 0.05; done'");
+            Waits.until("both tasks run", TIMEOUT, () -> job.text("all").lines().count() == 2, () -> job.text("err1"));
+            run("scontrol requeue " + array + "_1");
+            Waits.until(
+                    "the task restarts",
+                    TIMEOUT,
+                    () -> job.text("err1").contains("from its last checkpoint"),
+                    () -> job.text("err1"));
+            job.resume();
+            awaitOutput("", "n3", "squeue -h");
+            assertEquals(
+                    List.of("task 1", "task 1", "task 2"),
+                    job.text("all").lines().sorted().toList());
+            assertEquals(1, job.text("err1").lines().filter("own"::equals).count());
+            assertContains("share their output", job.text("err1"));
+        }
+    }
+
+    @Test
     void jobThatHasUsedSrunReportsThatItStartsAgain() throws IOException {
         try (BatchJob job = new BatchJob(lab, PROTECT, "trap 'echo term >>traps; exit' TERM; s''run true; " + PAUSE)) {
             awaitText("runs unprotected; warning: it has used srun", "fulcrum events");

@@ -101,6 +101,11 @@ public record BatchProxy(int pid, JobGroups job, String step) {
         }
     }
 
+    /** Returns whether the job has had an allocation before this one. */
+    public boolean followsRequeue() {
+        return !variable("SLURM_RESTART_COUNT").isEmpty();
+    }
+
     /** Returns a variable that Slurm has given the job, or the empty text. */
     public String variable(String name) {
         return ProcFs.environment(pid).getOrDefault(name, "");

@@ -106,6 +106,15 @@ public final class SlurmController {
                 .toList();
     }
 
+    /**
+     * Returns the names that a user has given the standard output and the standard error of a job, with their
+     * {@code %j}.
+     */
+    public static List<String> outputPatterns(String id) throws IOException {
+        return List.of(run("squeue", "--all", "--noheader", "--jobs=" + id, "--Format=STDOUT:\u001f,STDERR:")
+                .split("[\u001f\n]"));
+    }
+
     /** Returns the settings of the cluster. */
     public static SlurmSettings settings() throws IOException {
         return SlurmSettings.parse(run("scontrol", "show", "config"));

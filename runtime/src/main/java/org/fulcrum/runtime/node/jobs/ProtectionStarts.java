@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.jobs;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGURG;
 
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.abi.Nr;
@@ -56,26 +57,14 @@ public final class ProtectionStarts {
         Thread.ofPlatform()
                 .daemon()
                 .name("protect " + job.id())
-                .start(() -> slurm.begin(job)
-                        .or(() -> moveBelowKeeper(job.with(wanted)))
-                        .ifPresent(cause -> {
-                            schedule.noteFailedStart(job, cause);
-                            new ProcessId(job.firstPid(), job.firstStartTicks()).signal(SIGURG);
-                        }));
+                .start(() -> moveBelowKeeper(job, wanted).ifPresent(cause -> {
+                    schedule.noteFailedStart(job, cause);
+                    new ProcessId(job.firstPid(), job.firstStartTicks()).signal(SIGURG);
+                }));
     }
 
     /** Returns why the job is still at its first home. */
-    private Optional<String> moveBelowKeeper(Job job) {
-        Optional<String> failure = store(job);
-        if (failure.isPresent()) {
-            slurm.cancel(job);
-        } else if (!job.isOfSlurm()) { // the proxy asks for the resume of a job of Slurm
-            stored.resumeNewJob(job.id());
-        }
-        return failure;
-    }
-
-    private Optional<String> store(Job job) {
+    private Optional<String> moveBelowKeeper(Job job, Protection wanted) {
         long deadline = System.nanoTime() + LAUNCHER_TIMEOUT_NANOS;
         while (!ProcFs.text(job.firstPid(), "syscall").orElse("").startsWith(Nr.RT_SIGTIMEDWAIT + " ")
                 && System.nanoTime() - deadline < 0) {
@@ -84,14 +73,26 @@ public final class ProtectionStarts {
         if (!registry.claim(job)) {
             return Optional.of("another order has moved it first");
         }
+        Optional<String> failure;
         try {
-            return Optional.of(moves.move(job, Job.STORAGE, START, _ -> {}))
-                    .filter(result -> !result.succeeded())
-                    .map(ProtectionState::causeOf);
-        } catch (OperatorException e) {
-            return Optional.of(Failures.describe(e));
+            failure = store(job, wanted);
+            failure.ifPresent(_ -> slurm.cancel(job));
         } finally {
             registry.release(job);
+        }
+        if (failure.isEmpty() && !job.isOfSlurm()) { // under Slurm, the proxy asks for the resume
+            stored.resumeNewJob(job.id());
+        }
+        return failure;
+    }
+
+    private Optional<String> store(Job job, Protection wanted) {
+        try {
+            return Optional.of(moves.move(job.with(slurm.begin(job, wanted)), Job.STORAGE, START, _ -> {}))
+                    .filter(result -> !result.succeeded())
+                    .map(ProtectionState::causeOf);
+        } catch (IOException | OperatorException e) {
+            return Optional.of(Failures.describe(e));
         }
     }
 }

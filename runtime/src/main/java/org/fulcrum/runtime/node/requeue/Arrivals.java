@@ -102,10 +102,8 @@ final class Arrivals {
                                 + " times from the same checkpoint"));
                 return;
             }
-            if (present.filter(found -> found.state() == Ticket.State.PROTECTED
-                            && found.restarts() < job.get().restarts())
-                    .isPresent()) {
-                Tickets.reopen(slurmId); // otherwise, an early end of the job would count as a further requeue
+            // With a closed ticket, an early end of the job would count as a further requeue.
+            if (present.filter(found -> found.isOutdated(job.get())).isPresent() && Tickets.reopen(slurmId)) {
                 continue;
             }
             Optional<Ticket> ticket = present.filter(Ticket::isOpen);

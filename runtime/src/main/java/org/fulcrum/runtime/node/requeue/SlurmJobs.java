@@ -195,7 +195,7 @@ public final class SlurmJobs implements AutoCloseable {
         BatchProxy proxy = proxyOf(pid);
         try {
             Optional<AwaitedJobs.Awaited> job =
-                    isRequeued(proxy) ? awaited.afterRequeue(proxy.job().id(), uid) : Optional.empty();
+                    proxy.followsRequeue() ? awaited.afterRequeue(proxy.job().id(), uid) : Optional.empty();
             return job.map(found ->
                             new Start(Optional.of(found.id()), found.restarts(), Optional.empty(), Optional.empty()))
                     .orElseGet(() -> firstStart(proxy, planned));
@@ -209,10 +209,6 @@ public final class SlurmJobs implements AutoCloseable {
                 .filter(_ -> SlurmController.isInstalled())
                 .orElseThrow(() -> new OperatorException(
                         Obstacle.SLURM.code(), "this node does not see the caller's job in Slurm"));
-    }
-
-    private static boolean isRequeued(BatchProxy proxy) {
-        return !proxy.variable("SLURM_RESTART_COUNT").isEmpty();
     }
 
     /** Returns the job for which a proxy must wait, although its script was killed. */
@@ -239,16 +235,15 @@ public final class SlurmJobs implements AutoCloseable {
     private Start firstStart(BatchProxy proxy, Supplier<Job> planned) {
         Optional<BatchProxy> asking = Optional.of(proxy).filter(_ -> NetworkStarts.isWanted(proxy, rules.get()));
         Optional<String> obstacle = asking.flatMap(NetworkStarts::obstacle).map(NetworkStarts.WITHOUT::concat);
-        Optional<String> repetition = Optional.of(
-                        "Slurm has requeued the job, which has no usable checkpoint, so its script starts from the beginning")
-                .filter(_ -> isRequeued(proxy)
-                        && !proxy.variable(SlurmProtection.VARIABLE).isEmpty());
         return new Start(
                 Optional.empty(),
                 false,
                 asking.filter(_ -> obstacle.isEmpty()).map(_ -> networks.plan(proxy, planned.get())),
-                Stream.of(repetition, obstacle, totalTimeOf(proxy).warning())
-                        .flatMap(Optional::stream)
+                Stream.of(
+                                SlurmProtection.warnings(proxy).stream(),
+                                obstacle.stream(),
+                                totalTimeOf(proxy).warning().stream())
+                        .flatMap(lines -> lines)
                         .reduce((first, second) -> first + "; " + second));
     }
 

@@ -8,21 +8,26 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.SlurmController;
 
-/** Recognizes the changes that Slurm and the proxy make to the output of a job between two allocations. */
+/** Finds out who else writes to the output of a protected job: Slurm, the proxy, or other jobs. */
 final class SlurmOutput {
 
     private static final int TAIL_BYTES = 1_024;
+    private static final Pattern ID_OF_TASK = Pattern.compile("%[0-9]*[ajJ]");
+    private static final Pattern NUMBER = Pattern.compile("0*([0-9]+)");
 
     /** The line may follow an incomplete line of the job. Later releases of Slurm begin it with the time. */
     private static final Pattern LAST_LINE =
@@ -30,18 +35,45 @@ final class SlurmOutput {
 
     private SlurmOutput() {}
 
+    private static String pathOf(BatchProxy proxy, int stream) {
+        return FileCalls.link(RUNTIME, "/proc/" + proxy.pid() + "/fd/" + stream);
+    }
+
+    private static boolean isOfOneJob(BatchProxy proxy, String path) {
+        return isOfOneJob(
+                FileCalls.name(path),
+                proxy.job().id(),
+                proxy.variable("SLURM_ARRAY_JOB_ID"),
+                proxy.variable("SLURM_ARRAY_TASK_ID"));
+    }
+
+    /**
+     * Returns the outputs that all tasks of an array write. The rollback of one task must not cut the lines of the
+     * others.
+     */
+    static Set<String> ofWholeArray(BatchProxy proxy) throws IOException {
+        Set<String> paths = new TreeSet<>();
+        for (int stream = 1;
+                stream <= 2 && !proxy.variable("SLURM_ARRAY_TASK_COUNT").matches("1?");
+                stream++) {
+            String path = pathOf(proxy, stream);
+            if (path.startsWith("/")
+                    && !path.equals("/dev/null")
+                    && !isOfOneJob(proxy, path)
+                    && SlurmController.outputPatterns(proxy.job().id()).stream()
+                            .skip(stream - 1)
+                            .limit(1)
+                            .noneMatch(ID_OF_TASK.asPredicate())) {
+                paths.add(path);
+            }
+        }
+        return paths;
+    }
+
     /** Returns whether a path is an output of a proxy, and no other job has written to it last. */
     static boolean hasNoOtherWriter(BatchProxy proxy, UserAgent agent, String path) {
-        boolean isOutput = Stream.of(1, 2)
-                .anyMatch(fd -> FileCalls.link(RUNTIME, "/proc/" + proxy.pid() + "/fd/" + fd)
-                        .equals(path));
-        return isOutput
-                && (isOfOneJob(
-                                FileCalls.name(path),
-                                proxy.job().id(),
-                                proxy.variable("SLURM_ARRAY_JOB_ID"),
-                                proxy.variable("SLURM_ARRAY_TASK_ID"))
-                        || endsWithLineOfSlurm(tail(agent, path)));
+        return (pathOf(proxy, 1).equals(path) || pathOf(proxy, 2).equals(path))
+                && (isOfOneJob(proxy, path) || endsWithLineOfSlurm(tail(agent, path)));
     }
 
     /**
@@ -49,11 +81,8 @@ final class SlurmOutput {
      * may be empty.
      */
     static boolean isOfOneJob(String name, String slurmId, String arrayId, String taskId) {
-        List<String> numbers = new ArrayList<>(Pattern.compile("0*([0-9]+)")
-                .matcher(name)
-                .results()
-                .map(number -> number.group(1))
-                .toList());
+        List<String> numbers = new ArrayList<>(
+                NUMBER.matcher(name).results().map(number -> number.group(1)).toList());
         // The last task of an array has the id of the array.
         return numbers.contains(slurmId) && !slurmId.equals(arrayId)
                 || numbers.remove(arrayId) && numbers.contains(taskId);

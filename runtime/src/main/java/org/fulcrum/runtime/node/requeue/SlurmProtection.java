@@ -2,11 +2,13 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -43,32 +45,56 @@ public final class SlurmProtection {
                         .isEmpty();
     }
 
-    /** Must precede the first checkpoint of a job. Writes the ticket, or returns why the job cannot be protected. */
-    public Optional<String> begin(Job job) {
-        if (!job.isOfSlurm()) {
-            return Optional.empty();
+    /** Returns the lines for the output of a script that starts. */
+    static List<String> warnings(BatchProxy proxy) {
+        List<String> lines = new ArrayList<>();
+        if (proxy.variable(VARIABLE).isEmpty()) {
+            return lines;
+        }
+        if (proxy.followsRequeue()) {
+            lines.add(
+                    "Slurm has requeued the job, which has no usable checkpoint, so its script starts from the beginning");
         }
         try {
-            BatchProxy proxy =
-                    BatchProxy.find(context.self(), job).orElseThrow(() -> new IOException("its proxy has ended"));
-            SlurmJob slurmJob = SlurmController.job(job.slurmId())
-                    .filter(found -> found.owner().uid() == job.uid())
-                    .orElseThrow(() -> new IOException("the controller does not know the job"));
-            SlurmSettings settings = cluster.settings().get(SETTINGS_AGE);
-            Optional<String> obstacle = obstacle(
-                    slurmJob,
-                    job.isPart(),
-                    RequeueCheck.keepsOutput(proxy, settings),
-                    RequeueCheck.script(settings, context.self(), job));
-            if (obstacle.isEmpty()) {
-                SlurmController.change(
-                        job.slurmId(),
-                        now -> List.of(TicketSettings.comment(now, Ticket.ofProtected(slurmJob, job.id()))));
+            if (!SlurmOutput.ofWholeArray(proxy).isEmpty()) {
+                lines.add(
+                        "the tasks of this array share their output, so a restart can repeat lines in it; use %a in its name");
             }
-            return obstacle;
         } catch (IOException e) {
-            return Optional.of(Failures.describe(e));
+            LOG.debug("the start of the protection reports this failure", e);
         }
+        return lines;
+    }
+
+    /**
+     * Must precede the first checkpoint of a job, and writes its ticket. Returns the protection with the exceptions
+     * that Slurm needs.
+     *
+     * @throws IOException why the job cannot be protected
+     */
+    public Protection begin(Job job, Protection wanted) throws IOException {
+        if (!job.isOfSlurm()) {
+            return wanted;
+        }
+        BatchProxy proxy =
+                BatchProxy.find(context.self(), job).orElseThrow(() -> new IOException("its proxy has ended"));
+        SlurmJob slurmJob = SlurmController.job(job.slurmId())
+                .filter(found -> found.owner().uid() == job.uid())
+                .orElseThrow(() -> new IOException("the controller does not know the job"));
+        SlurmSettings settings = cluster.settings().get(SETTINGS_AGE);
+        Optional<String> obstacle = obstacle(
+                slurmJob,
+                job.isPart(),
+                RequeueCheck.keepsOutput(proxy, settings),
+                RequeueCheck.script(settings, context.self(), job));
+        if (obstacle.isPresent()) {
+            throw new IOException(obstacle.get());
+        }
+        List<String> exceptions = Stream.concat(wanted.exceptions().stream(), SlurmOutput.ofWholeArray(proxy).stream())
+                .toList();
+        SlurmController.change(
+                job.slurmId(), now -> List.of(TicketSettings.comment(now, Ticket.ofProtected(slurmJob, job.id()))));
+        return new Protection(wanted.intervalMillis(), exceptions);
     }
 
     /** Returns why a requeue could not continue a job from a checkpoint. */
@@ -91,7 +117,7 @@ public final class SlurmProtection {
         return RequeueCheck.obstacle(job, 0, System.currentTimeMillis()).map("it "::concat);
     }
 
-    /** Takes {@link #begin} back, because the first checkpoint has failed. */
+    /** Takes {@link #begin} back, because the job stays unprotected. */
     public void cancel(Job job) {
         try {
             if (job.isOfSlurm()) {

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -37,6 +39,7 @@ public final class StoredSlurmJobs {
 
     private static final long RESUME_NANOS = RequeueRules.RESUME_TIMEOUT.toNanos();
     private static final long POLL_NANOS = 500_000_000;
+    private static final int MAX_TENDED = 8;
 
     /** The steps that the first node of the site takes for a stored job. */
     enum Care {
@@ -50,6 +53,7 @@ public final class StoredSlurmJobs {
     }
 
     private final LocalJobs jobs;
+    private final Set<String> tended = ConcurrentHashMap.newKeySet();
     private final Recent<List<SlurmJob>> withTickets = new Recent<>(() -> SlurmController.jobs("--states=all").stream()
             .filter(job -> Ticket.of(job).isPresent())
             .toList());
@@ -143,31 +147,38 @@ public final class StoredSlurmJobs {
                 : state.equals(Optional.of(Ticket.State.STORED)) ? Care.QUEUE : Care.NONE;
     }
 
-    /** Looks after some stored jobs. One node of the site calls this regularly. */
+    /** Looks after some stored jobs, on other threads. One node of the site calls this regularly. */
     public void tend(List<Job> stored) {
         List<SlurmJob> all = stored.isEmpty() ? List.of() : known().orElse(List.of());
         for (Job job : stored) {
-            try {
-                // The list may be seconds old.
-                if (find(all, job).filter(found -> careFor(found) != Care.NONE).isPresent()) {
-                    tend(job, find(SlurmController.job(job.slurmId()).stream().toList(), job));
-                }
-            } catch (IOException | OperatorException e) {
-                LOG.debug("job {} stays as it is", job.id(), e);
+            if (find(all, job).filter(found -> careFor(found) != Care.NONE).isPresent()
+                    && tended.size() < MAX_TENDED
+                    && tended.add(job.id())) {
+                Thread.ofPlatform().daemon().name("tend " + job.id()).start(() -> {
+                    try {
+                        tend(job);
+                    } catch (IOException | OperatorException e) {
+                        LOG.debug("job {} stays as it is", job.id(), e);
+                    } finally {
+                        tended.remove(job.id());
+                    }
+                });
             }
         }
     }
 
-    private void tend(Job job, Optional<SlurmJob> found) throws IOException, OperatorException {
+    /** Asks again, because the list may be seconds old. */
+    private void tend(Job job) throws IOException, OperatorException {
+        Optional<SlurmJob> found =
+                find(SlurmController.job(job.slurmId()).stream().toList(), job);
         switch (found.map(StoredSlurmJobs::careFor).orElse(Care.NONE)) {
             case END -> jobs.endStored(job.id());
             case QUEUE ->
                 Tickets.queue(found.orElseThrow(), found.flatMap(Ticket::of).orElseThrow());
             case REOPEN -> {
-                Tickets.reopen(job.slurmId());
-                Optional<SlurmJob> reopened =
-                        find(SlurmController.job(job.slurmId()).stream().toList(), job);
-                tend(job, reopened.filter(now -> careFor(now) == Care.QUEUE));
+                if (Tickets.reopen(job.slurmId())) {
+                    tend(job);
+                }
             }
             case NONE -> {}
         }
@@ -195,7 +206,7 @@ public final class StoredSlurmJobs {
     public MoveResult resume(Job job, long bytes, boolean acceptsChangedFiles) throws OperatorException {
         long startNanos = System.nanoTime();
         try {
-            Tickets.reopen(present(job).id());
+            boolean unusedReopened = Tickets.reopen(present(job).id());
             SlurmJob present = present(job);
             Ticket ticket =
                     Ticket.of(present).orElseThrow(() -> RequeueCheck.refusal(job, "has lost its AdminComment"));

@@ -200,6 +200,11 @@ record Ticket(
         return state != State.RUNNING && state != State.PROTECTED;
     }
 
+    /** Returns whether Slurm has requeued a protected job since this ticket was closed. */
+    boolean isOutdated(SlurmJob slurmJob) {
+        return state == State.PROTECTED && slurmJob.restarts() > restarts;
+    }
+
     boolean isProtected() {
         return state == State.PROTECTED || flags.contains(Flag.PROTECTED);
     }

@@ -64,13 +64,12 @@ final class Tickets {
                         : List.of());
     }
 
-    /** Opens the ticket of a protected job that Slurm has requeued. The job is then like any stored job. */
-    static void reopen(String slurmId) throws IOException {
-        SlurmController.change(
+    /** Opens the ticket of a protected job that Slurm has requeued. Returns false for any other job. */
+    static boolean reopen(String slurmId) throws IOException {
+        return SlurmController.change(
                 slurmId,
                 job -> Ticket.of(job)
-                        .filter(ticket ->
-                                ticket.state() == Ticket.State.PROTECTED && job.restarts() > ticket.restarts())
+                        .filter(ticket -> ticket.isOutdated(job))
                         .map(ticket -> List.of(TicketSettings.comment(job, ticket.reopened(job))))
                         .orElse(List.of()));
     }
