@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +86,27 @@ class FulcrumSlurmTest {
                                     .output()),
                     List.of(run.status(), run.output()));
             assertTrue(run.errors().contains(cause) && run.errors().contains("it is unprotected"), run.errors());
+        }
+    }
+
+    /** On NFS, a rollback replaces the output by a copy. */
+    @Test
+    void proxyWritesToTheFileThatHasReplacedItsOutput() throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            node.answer("{\"ok\":true,\"moving\":true}\n");
+            FutureTask<FakeNode.Run> proxy =
+                    new FutureTask<>(() -> runBatch(node, "SLURM_JOB_RESERVATION=fulcrum-j-abc", "true"));
+            Thread.startVirtualThread(proxy);
+            assertTrue(node.question().contains("job-state"));
+            Files.move(
+                    Files.writeString(directory.resolve("copy"), "kept\n"),
+                    directory.resolve("errors"),
+                    StandardCopyOption.ATOMIC_MOVE);
+            Files.delete(node.socket());
+            node.answer("{\"ok\":true,\"status\":0}\n");
+            assertTrue(
+                    proxy.get().errors().startsWith("kept\nfulcrum: the job has continued"),
+                    proxy.get().errors());
         }
     }
 
