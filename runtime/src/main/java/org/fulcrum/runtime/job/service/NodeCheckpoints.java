@@ -235,6 +235,16 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         }
     }
 
+    @Override
+    public void noteNodeOff(StoreEntry entry) throws IOException {
+        try (UserAgent agent = context.agentOf(entry.user(), 0)) {
+            context.store()
+                    .open(agent, entry.name())
+                    .checkpointFiles()
+                    .noteNodeOff(entry.label().orElseThrow().job().epoch());
+        }
+    }
+
     /** Each renewal sets the time of the directory, by the clock of the file server. */
     private static boolean expire(StoreEntry entry, ImageDirectory directory) {
         StoredJob label = entry.label().orElseThrow();

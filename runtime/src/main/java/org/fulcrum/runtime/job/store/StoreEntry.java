@@ -56,6 +56,11 @@ public record StoreEntry(
                         .isPresent();
     }
 
+    /** Returns whether the lease of a home has ended, and the job has not restarted since. */
+    public boolean hasExpired(long epoch) {
+        return files.stream().anyMatch(name -> name.startsWith("expired." + epoch + "."));
+    }
+
     /** Returns whether a home of the job has reported that it was switched off. */
     public boolean hasNodeOff(long epoch) {
         return files.contains(CheckpointFiles.nodeOffName(epoch));
