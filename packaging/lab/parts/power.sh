@@ -42,22 +42,25 @@ has_rejoined() { # NODE
   done
 }
 
-switch_on() { # NODE
-  local node=${1:-}
+switch_on() { # NODE [--no-wait]
+  local node=${1:-} waits=yes
+  if [ "${2:-}" = --no-wait ]; then waits='' && set -- "$node"; fi
   require_switchable "$@"
   is_off "$node" || die 1 "$node is not off; run ./fulcrum lab off $node first"
   cat "$state/$node/runtime.log" >>"$state/$node/runtime.earlier.log"
   : >"$state/$node/runtime.log"
-  rm -f "$state/$node"/{ready,runtime.exit,off}
+  rm -f "$state/$node"/{ready,runtime.exit}
+  mv "$state/$node/off" "$state/$node/booting"
   boot_node "$node" "${node#n}"
   # The other nodes still have the old hardware address in their caches.
   if [ -s "$state/$node/hardware-address" ]; then
     in_net "$(init_of "$node")" ip link set eth0 address "$(cat "$state/$node/hardware-address")"
   fi
   start_runtime "$node"
-  if starts_runtimes; then
+  if starts_runtimes && [ -n "$waits" ]; then
     until_deadline "$rejoin_seconds" has_rejoined "$node" || die 1 "$node has not joined after $rejoin_seconds s"
   fi
+  rm "$state/$node/booting"
   if has_slurm; then await_slurm "$node"; fi
   if has_limits; then
     IFS=: read -r cpus memory <"$state/limits"
@@ -75,7 +78,7 @@ shut_down() { # NODE
 }
 
 # Creates lab-reboot, with which root on a node cuts that node's power and boots it. Like a real reboot,
-# lab-shutdown stops the runtime first.
+# lab-shutdown stops the runtime first. lab-fence cuts the power of another node, unless that has just happened.
 start_power_switch() {
   mkfifo -m 600 "$state/reboots"
   cat >"$state/bin/lab-reboot" <<TEXT
@@ -88,7 +91,14 @@ pid=\$(cat "$state/\$(hostname)/runtime.pid")
 kill "\$pid" && while kill -0 "\$pid" 2>/dev/null; do sleep 0.1; done
 exec "$state/bin/lab-reboot"
 TEXT
-  chmod +x "$state/bin/lab-reboot" "$state/bin/lab-shutdown"
+  cat >"$state/bin/lab-fence" <<TEXT
+#!/bin/sh
+cd "$state/\$1" || exit
+[ ! -e machine.log ] || { echo "\$1 is a virtual machine"; exit 2; }
+[ -e off ] || [ -e booting ] || echo "\$1 off" >"$state/reboots"
+until [ -e off ] || [ -e booting ]; do sleep 0.1; done
+TEXT
+  chmod +x "$state/bin"/lab-{reboot,shutdown,fence}
   setsid "$here/lab.sh" --name "$lab" serve-reboots </dev/null >>"$state/lab.log" 2>&1 9>&- &
   remember "$state/power-switch" $!
   disown
@@ -102,9 +112,13 @@ end_power_switch() {
 
 # The file reboot-seconds, if it exists, has the time for which a node stays off.
 serve_reboots() {
-  local node
+  local node order
   exec 8<>"$state/reboots"
-  while read -r node <&8; do
+  while read -r node order <&8; do
+    if [ "$order" = off ]; then
+      "$here/lab.sh" --name "$lab" off "$node" 8>&- &
+      continue
+    fi
     { "$here/lab.sh" --name "$lab" shut-down "$node" && sleep "$(cat "$state/reboot-seconds" 2>/dev/null || echo 0)" &&
       "$here/lab.sh" --name "$lab" on "$node"; } 8>&- &
   done

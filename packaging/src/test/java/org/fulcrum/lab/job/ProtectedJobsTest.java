@@ -143,11 +143,16 @@ class ProtectedJobsTest {
         }
     }
 
-    /** A stopped guard stands for storage that does not answer. No runtime helps the keeper. */
+    /**
+     * A stopped guard stands for storage that does not answer. No runtime helps the keeper, and the other job prevents
+     * a fence.
+     */
     @SecondTier
     @Test
     void copyEndsWithItsLeaseBeforeAnotherOneStarts() throws IOException {
-        try (ScriptJob job = start()) {
+        try (ScriptJob other = new ScriptJob(
+                        lab, "exec fulcrum run --name $(basename $PWD) -- sh job.sh >out 2>&1", ScriptJob.PAUSE);
+                ScriptJob job = start()) {
             NodeRuntime runtime = new NodeRuntime(lab, "n1");
             signal(job, "STOP", "fulcrum-guard");
             runtime.kill();
@@ -158,6 +163,7 @@ class ProtectedJobsTest {
             lab.exec("n1", "pkill", "-CONT", "--exact", "fulcrum-guard").requireSuccess();
             runtime.restartAfterEnd(SharedLab.NODES);
             assertRanOnce(job);
+            assertEquals(0, other.finish().status());
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.StringJoiner;
+import org.fulcrum.lab.GlusterVolume;
 import org.fulcrum.lab.Lab;
 
 /**
@@ -20,7 +21,7 @@ final class SharedFilesJob {
             export CONTROL=$PWD; mkdir -m 700 /mnt/job; cp job.sh /mnt/job; cd /mnt/job; \
             $JOB >out 2>&1; status=$?; cp out $CONTROL; exit $status""";
 
-    static final String STORE = "checkpoint.directory=/mnt/store";
+    static final String STORE = GlusterVolume.STORE;
 
     private SharedFilesJob() {}
 
@@ -29,7 +30,7 @@ final class SharedFilesJob {
         try (InputStream text = Objects.requireNonNull(SharedFilesJob.class.getResourceAsStream("shared_files.py"))) {
             Files.copy(text, program);
         }
-        lab.exec("n1", "mkdir", "-m", "1777", "/mnt/store").requireSuccess();
+        lab.exec("n1", "mkdir", "-p", "-m", "1777", "/mnt/store").requireSuccess();
         StringJoiner visits = new StringJoiner("\n");
         try (ScriptJob job = new ScriptJob(lab, CALL, "exec /usr/bin/python3 " + program + " $CONTROL " + moves)) {
             for (int visit = 0; visit < moves; visit++) {

@@ -48,6 +48,10 @@ public final class LogEvent {
     public static final Marker JOB_UNPROTECTED = MarkerFactory.getMarker("job.unprotected");
     public static final Marker JOB_LEASE_ENDED = MarkerFactory.getMarker("job.lease-ended");
     public static final Marker JOB_LOST = MarkerFactory.getMarker("job.lost");
+    public static final Marker FENCE_STARTED = MarkerFactory.getMarker("fence.started");
+    public static final Marker FENCE_DONE = MarkerFactory.getMarker("fence.done");
+    public static final Marker FENCE_FAILED = MarkerFactory.getMarker("fence.failed");
+    public static final Marker FENCE_SKIPPED = MarkerFactory.getMarker("fence.skipped");
     public static final Marker REBOOT_STEP = MarkerFactory.getMarker("reboot.step");
     public static final Marker REBOOT_FAILED = MarkerFactory.getMarker("reboot.failed");
     public static final Marker SLURM_STATE = MarkerFactory.getMarker("slurm.state");

@@ -281,7 +281,7 @@ public final class Node implements AutoCloseable {
                             engine,
                             opened.jobMoves(),
                             nodeDrain,
-                            access.people(),
+                            access,
                             jobRules,
                             opened.jobConnections(),
                             opened.jobTickets(),

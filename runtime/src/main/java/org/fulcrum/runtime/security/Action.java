@@ -26,6 +26,7 @@ public enum Action {
     KEY_PLAN(Role.ADMIN, "see which programs end when a node is forbidden"),
     RESOLVE(Role.ADMIN, "decide about a job whose move is in doubt"),
     REBOOT(Role.ADMIN, "reboot nodes"),
+    FENCE(Role.ADMIN, "switch off a node that does not respond"),
     RELOAD(Role.ADMIN, "reload the configuration of a node"),
     /** A step of a move or of a message between two nodes. */
     NODE_REQUEST(Role.ADMIN, "send the requests of nodes");

@@ -130,7 +130,8 @@ public final class SmallCluster implements AutoCloseable {
                 Optional.empty(),
                 JobStore.Rules.DEFAULT,
                 SlurmRules.DEFAULT,
-                NodeConfig.RebootRules.DEFAULT);
+                NodeConfig.RebootRules.DEFAULT,
+                NodeConfig.FenceRules.DEFAULT);
         Node node = Node.start(
                 new LiveConfig(directory.resolve(name + ".properties"), Map.of(), config),
                 config.credentials(),

@@ -27,6 +27,12 @@ public final class LeaseExpiry {
         return lease.expires() && nowNanos - first.nanos >= timeout.toNanos() + timeout.toNanos() / 4;
     }
 
+    /** Returns whether the lease that was last noted has missed three of the six renewals of one timeout. */
+    public boolean isOverdue(String directory, Duration timeout, long nowNanos) {
+        Sighting first = byDirectory.get(directory);
+        return first != null && nowNanos - first.nanos >= timeout.toNanos() / 2;
+    }
+
     /** Forgets all other directories. */
     public void retain(Set<String> directories) {
         byDirectory.keySet().retainAll(directories);

@@ -155,6 +155,12 @@ public final class NodeArchive implements AutoCloseable {
         });
     }
 
+    /** Records that this node has switched off another node, has failed to do so, or has spared that node. */
+    public void fenceEnded(String node, ClusterEvent.Result result, String detail, String reason) {
+        long now = System.currentTimeMillis();
+        submit(() -> ownEvents.fenceEnded(node, result, detail, reason, now));
+    }
+
     /** Records the move or the loss of a job of this node. */
     public void jobChanged(JobEvent event) {
         long now = System.currentTimeMillis();

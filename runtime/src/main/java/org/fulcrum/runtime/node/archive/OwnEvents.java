@@ -63,6 +63,11 @@ final class OwnEvents {
         sink.accept(event(nowMillis, ClusterEvent.Kind.NODE, self, ClusterEvent.Result.DONE, self + " " + change));
     }
 
+    void fenceEnded(String node, ClusterEvent.Result result, String detail, String reason, long nowMillis) {
+        sink.accept(
+                event(nowMillis, ClusterEvent.Kind.NODE, node, result, detail).orderedBy(self, true, reason));
+    }
+
     void moveEnded(Engine.EndedMove move, StoredProgram program, long nowMillis) {
         Activity activity = move.activity();
         MoveResult outcome = activity.result().orElseThrow();

@@ -132,7 +132,12 @@ public final class ConfigFile {
                 new NodeConfig.RebootRules(
                         value("reboot.command", "").strip(),
                         value("reboot.check", "").strip(),
-                        seconds("reboot.timeout", NodeConfig.RebootRules.DEFAULT.timeout())));
+                        seconds("reboot.timeout", NodeConfig.RebootRules.DEFAULT.timeout())),
+                new NodeConfig.FenceRules(
+                        value("fence.command", "").strip(),
+                        word("fence.nodes", "protected", "protected|all", "protected or all")
+                                .equals("protected"),
+                        seconds("fence.timeout", NodeConfig.FenceRules.DEFAULT.timeout())));
     }
 
     private SlurmRules slurmRules() throws InvalidFileException {

@@ -69,6 +69,7 @@ import org.fulcrum.runtime.slurm.SlurmRules;
  * @param checkpointRules {@code checkpoint.lease} and {@code checkpoint.copy.limit}
  * @param slurm {@code slurm.follow}, {@code slurm.movable} and {@code slurm.total.time}
  * @param reboot {@code reboot.command}, {@code reboot.check} and {@code reboot.timeout}
+ * @param fence {@code fence.command}, {@code fence.nodes} and {@code fence.timeout}
  */
 public record NodeConfig(
         String name,
@@ -99,7 +100,22 @@ public record NodeConfig(
         Optional<Path> checkpointKey,
         JobStore.Rules checkpointRules,
         SlurmRules slurm,
-        RebootRules reboot) {
+        RebootRules reboot,
+        FenceRules fence) {
+
+    /**
+     * How this node switches off another node on which a protected job has lost its lease.
+     *
+     * @param command {@code fence.command}: a line for /bin/sh that receives the node as $1; default: none
+     * @param sparesUnprotected {@code fence.nodes}: true for {@code protected}, which is the default; false for
+     *     {@code all}
+     * @param timeout {@code fence.timeout}: max time of the command; default: 1 min
+     */
+    public record FenceRules(String command, boolean sparesUnprotected, Duration timeout) {
+        /** No node is switched off. */
+        public static final FenceRules DEFAULT = new FenceRules("", true, Duration.ofMinutes(1));
+    }
+
     /**
      * How this machine takes part in a rolling reboot. Both programs are lines for /bin/sh.
      *

@@ -24,9 +24,11 @@ import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.node.access.NodeAccess;
 import org.fulcrum.runtime.node.archive.JobSource;
 import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.config.LiveConfig;
+import org.fulcrum.runtime.node.fence.Fencing;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.reboot.NodeReboots;
@@ -45,7 +47,6 @@ import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
-import org.fulcrum.runtime.security.RoleResolver;
 
 /** Connects the parts that handle the jobs of a node, and answers requests about these jobs. Thread-safe. */
 public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseable {
@@ -59,7 +60,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
             Engine engine,
             JobMoves moves,
             NodeDrain nodeDrain,
-            RoleResolver people,
+            NodeAccess access,
             Supplier<JobRules> rules,
             JobConnections connections,
             JobTickets tickets,
@@ -134,7 +135,15 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 events,
                 this::userName,
                 slurm.stored());
-        storeWatch = new StoreWatch(stored, this::openNodes);
+        storeWatch = new StoreWatch(
+                stored,
+                this::openNodes,
+                new Fencing(
+                        () -> config.current().fence(),
+                        () -> site.contacts(parts.archive.losses()),
+                        parts.moves,
+                        parts.archive,
+                        parts.access));
         drain = new JobDrainLoop(
                 self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections), slurm);
     }
@@ -225,7 +234,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
     }
 
     private String userName(int uid) {
-        return parts.people.localUser(uid).name();
+        return parts.access.people().localUser(uid).name();
     }
 
     @Override
@@ -329,7 +338,7 @@ public final class NodeJobs implements JobHome, JobRequest.Handler, AutoCloseabl
                 caller,
                 caller.role().includes(Role.OPERATOR)
                         || caller.uid() == Caller.NO_UID
-                        || parts.people.isViewer(caller.uid()));
+                        || parts.access.people().isViewer(caller.uid()));
     }
 
     private JobDrainOrder drainOrder(JobRequest.DrainOptions options) throws OperatorException {

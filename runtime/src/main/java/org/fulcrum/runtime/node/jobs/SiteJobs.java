@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.cluster.message.JobRequest;
@@ -17,6 +18,8 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.node.archive.LossSource;
+import org.fulcrum.runtime.node.fence.SiteContacts;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.security.Caller;
 
@@ -51,6 +54,17 @@ public record SiteJobs(Membership membership) {
     /** Returns whether a node is this node, or has sent news in the last 3 s. Any other node may be off. */
     boolean isPresent(MemberTable.Row<NodeReport> node) {
         return node.name().equals(membership.name()) || node.ageMillis() < SILENT_MILLIS;
+    }
+
+    SiteContacts contacts(LossSource losses) {
+        Map<Boolean, Map<String, Long>> agesByPresence = nodes().stream()
+                .collect(Collectors.partitioningBy(
+                        this::isPresent, Collectors.toMap(MemberTable.Row::name, MemberTable.Row::ageMillis)));
+        return new SiteContacts(
+                agesByPresence.getOrDefault(true, Map.of()).keySet(),
+                agesByPresence.getOrDefault(false, Map.of()),
+                losses.outages(),
+                losses.offNodes());
     }
 
     private Stream<String> presentNodes() {

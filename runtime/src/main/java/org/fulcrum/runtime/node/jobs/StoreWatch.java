@@ -24,6 +24,8 @@ import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.rules.Finding;
+import org.fulcrum.runtime.node.fence.Fencing;
+import org.fulcrum.runtime.node.fence.ListedCheckpoint;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.security.Caller;
 import org.slf4j.Logger;
@@ -56,6 +58,7 @@ public final class StoreWatch implements AutoCloseable {
     private final StoredJobs jobs;
 
     private final Supplier<List<JobTargets.Candidate>> openNodes;
+    private final Fencing fencing;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("stored jobs").unstarted(this::run);
     private final Map<String, Retry> retries = new ConcurrentHashMap<>();
@@ -74,7 +77,8 @@ public final class StoreWatch implements AutoCloseable {
 
     private record Retry(long dueNanos, Duration pause) {}
 
-    StoreWatch(StoredJobs jobs, Supplier<List<JobTargets.Candidate>> openNodes) {
+    StoreWatch(StoredJobs jobs, Supplier<List<JobTargets.Candidate>> openNodes, Fencing fencing) {
+        this.fencing = fencing;
         this.jobs = jobs;
         this.openNodes = openNodes;
     }
@@ -176,26 +180,22 @@ public final class StoreWatch implements AutoCloseable {
     /** Returns whether a protected job has become a stored one. */
     private boolean expireLeases(List<StoreEntry> entries) {
         leases.retain(entries.stream().map(StoreEntry::name).collect(Collectors.toSet()));
+        List<ListedCheckpoint> checkpoints =
+                entries.stream().flatMap(entry -> checkpointIn(entry).stream()).toList();
+        Set<String> undecided = fencing.tend(checkpoints, () -> LockSupport.unpark(thread));
         boolean hasExpired = false;
-        for (StoreEntry entry : entries) {
-            Optional<StoredJob.Checkpoint> checkpoint =
-                    entry.label().flatMap(label -> label.checkpoint().stream().findFirst());
-            Optional<ImageLease> lease = entry.lease();
+        for (ListedCheckpoint checkpoint : checkpoints) {
+            StoreEntry entry = checkpoint.entry();
             try {
-                if (checkpoint.isPresent()
-                        && lease.isPresent()
-                        && leases.hasEnded(
-                                entry.name(),
-                                lease.get(),
-                                Duration.ofMillis(checkpoint.get().leaseMillis()),
-                                System.nanoTime())
+                if (checkpoint.hasEnded()
+                        && !undecided.contains(checkpoint.label().node())
                         && jobs.moves().checkpoints().expire(entry)) {
                     hasExpired = true;
                     LOG.warn(
                             LogEvent.JOB_LEASE_ENDED,
                             "the lease of job {} on {} has ended, restarting the job from its checkpoint",
                             entry.jobId(),
-                            lease.get().node());
+                            checkpoint.lease().node());
                 }
             } catch (IOException | RuntimeException e) {
                 report("job " + entry.jobId() + ": "
@@ -203,6 +203,19 @@ public final class StoreWatch implements AutoCloseable {
             }
         }
         return hasExpired;
+    }
+
+    private Optional<ListedCheckpoint> checkpointIn(StoreEntry entry) {
+        return entry.label()
+                .filter(label -> !label.checkpoint().isEmpty())
+                .flatMap(label -> entry.lease().map(lease -> {
+                    Duration timeout =
+                            Duration.ofMillis(label.checkpoint().getFirst().leaseMillis());
+                    long now = System.nanoTime();
+                    boolean hasEnded = leases.hasEnded(entry.name(), lease, timeout, now);
+                    return new ListedCheckpoint(
+                            entry, label, lease, hasEnded, leases.isOverdue(entry.name(), timeout, now));
+                }));
     }
 
     private static boolean isStarting(StoredJob label) {

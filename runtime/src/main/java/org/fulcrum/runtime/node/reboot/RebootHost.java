@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.reboot;
 
-import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,11 +12,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.sys.ChildProcesses;
-import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.node.config.ConfiguredCommand;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.slurm.SlurmWatch;
@@ -32,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the two programs of this node's configuration for a rolling reboot. Thread-safe. */
 final class RebootHost {
     private static final Logger LOG = LoggerFactory.getLogger(RebootHost.class);
-    private static final int MAX_OUTPUT_CHARS = 300;
+
     private static final int MAX_REPORTED = 100;
 
     /** Consoles get this time to learn of the absence, and of the node's last moves. */
@@ -157,7 +154,7 @@ final class RebootHost {
         membership.setAbsent(true);
         LockSupport.parkNanos(FAREWELL_NANOS);
         long deadline = System.nanoTime() + rules.timeout().toNanos();
-        Optional<String> error = run(rules.command(), rules.timeout());
+        Optional<String> error = ConfiguredCommand.run(rules.command(), rules.timeout());
         while (error.isEmpty() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(deadline - System.nanoTime());
         }
@@ -173,32 +170,12 @@ final class RebootHost {
         if (check == Probe.Check.NOT_RUN) {
             check = Probe.Check.RUNNING;
             Thread.ofPlatform().daemon().name("reboot check").start(() -> {
-                Optional<String> error =
-                        rules.check().isEmpty() ? Optional.empty() : run(rules.check(), rules.timeout());
+                Optional<String> error = rules.check().isEmpty()
+                        ? Optional.empty()
+                        : ConfiguredCommand.run(rules.check(), rules.timeout());
                 checkOutput = error.orElse("");
                 check = error.isEmpty() ? Probe.Check.PASSED : Probe.Check.FAILED;
             });
-        }
-    }
-
-    /** Returns how a program has failed. */
-    static Optional<String> run(String line, Duration timeout) {
-        try {
-            Optional<ChildProcesses.Result> result = ChildProcesses.run(
-                    new ProcessBuilder("/bin/sh", "-c", line)
-                            .directory(new File("/"))
-                            .redirectErrorStream(true),
-                    timeout);
-            if (result.isEmpty()) {
-                return Optional.of("has not ended within " + timeout.toSeconds() + " s");
-            }
-            String output = result.get().output().strip();
-            String end = PlainText.of(output.substring(Math.max(0, output.length() - MAX_OUTPUT_CHARS))
-                    .replace("\n", "; "));
-            return Optional.of("has ended with status " + result.get().status() + (end.isEmpty() ? "" : ": " + end))
-                    .filter(_ -> result.get().status() != 0);
-        } catch (IOException e) {
-            return Optional.of("cannot start: " + Failures.describe(e));
         }
     }
 }

@@ -101,6 +101,16 @@ class LeaseExpiryTest {
     }
 
     @Test
+    void leaseIsOverdueAfterHalfOfItsTimeoutWithoutARenewal() {
+        LeaseExpiry expiry = new LeaseExpiry();
+        Duration timeout = Duration.ofSeconds(TIMEOUT);
+        assertFalse(hasEnded(expiry, 0, 0, TIMEOUT));
+        assertTrue(expiry.isOverdue("j", timeout, timeout.toNanos() / 2));
+        assertFalse(hasEnded(expiry, 1, 1, TIMEOUT));
+        assertFalse(expiry.isOverdue("j", timeout, timeout.toNanos() / 2));
+    }
+
+    @Test
     void withdrawnLeaseNeverEnds() {
         LeaseExpiry expiry = new LeaseExpiry();
         ImageLease lease = ImageLease.parse("lease.withdrawn.j-a-1f.n1.example").orElseThrow();

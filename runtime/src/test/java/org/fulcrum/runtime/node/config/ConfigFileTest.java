@@ -89,6 +89,9 @@ class ConfigFileTest {
                 "reboot.command=systemctl reboot",
                 "reboot.check=nhc -t 9",
                 "reboot.timeout=5m",
+                "fence.command=power off $1",
+                "fence.nodes=all",
+                "fence.timeout=20",
                 "timeout.peer=30",
                 "timeout.reconnect=900"));
         List<Seed> seeds = List.of(new Seed("10.0.0.1", 7800), new Seed("host-2", 99));
@@ -134,7 +137,8 @@ class ConfigFileTest {
                         Optional.of(Path.of("/etc/c")),
                         new JobStore.Rules(Duration.ofMinutes(1), 2L << 30),
                         new SlurmRules(true, true, Duration.ofDays(7), Set.of("long", "mpi")),
-                        new NodeConfig.RebootRules("systemctl reboot", "nhc -t 9", Duration.ofMinutes(5))),
+                        new NodeConfig.RebootRules("systemctl reboot", "nhc -t 9", Duration.ofMinutes(5)),
+                        new NodeConfig.FenceRules("power off $1", false, Duration.ofSeconds(20))),
                 config);
     }
 
@@ -170,7 +174,8 @@ class ConfigFileTest {
                 Optional.empty(),
                 JobStore.Rules.DEFAULT,
                 SlurmRules.DEFAULT,
-                NodeConfig.RebootRules.DEFAULT);
+                NodeConfig.RebootRules.DEFAULT,
+                NodeConfig.FenceRules.DEFAULT);
         assertEquals(expected, config);
     }
 

@@ -34,7 +34,7 @@ final class AuditTable {
     private static final Map<String, List<Action>> ACTIONS_BY_KIND = Map.of(
             "move", List.of(Action.MIGRATE, Action.CANCEL),
             "drain", List.of(Action.DRAIN, Action.CORDON, Action.UNDRAIN),
-            "node", List.of(Action.RELOAD, Action.DISMISS));
+            "node", List.of(Action.RELOAD, Action.DISMISS, Action.FENCE));
 
     private AuditTable() {}
 
