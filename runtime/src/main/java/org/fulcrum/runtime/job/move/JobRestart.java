@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job.move;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -85,13 +86,15 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         long firstLog = label.checkpoint().getFirst().firstLog();
         Rollback.Options options = new Rollback.Options(
                 crash.leaseEndMillis(),
-                path -> !crash.isNodeOff() && FileCalls.mayBeStale(agent, path),
+                path -> FileCalls.mayBeStale(agent, path),
+                crash.isNodeOff(),
                 acceptsChangedFiles,
+                Duration.ofMillis(label.checkpoint().getFirst().leaseMillis()),
                 path -> context.home().participantOf(label.job()).hasWrittenLast(agent, path));
         String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
-        try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options)) {
+        try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options, observer)) {
             List<String> conflicts = rollback.undo(
-                    files.logs().stream().filter(number -> number >= firstLog).toList(), observer);
+                    files.logs().stream().filter(number -> number >= firstLog).toList());
             Reason restart = Obstacle.RESTART.warning("the job has died on " + label.node()
                     + ", and continues from its checkpoint of "
                     + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS)

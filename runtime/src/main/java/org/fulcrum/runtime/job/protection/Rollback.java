@@ -13,6 +13,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rollback implements AutoCloseable {
     private final UserAgent agent;
+    private final RollbackDeadline deadline;
     private final RollbackFiles files;
     private final String logDirectory;
     private final String removed;
@@ -48,56 +50,68 @@ public final class Rollback implements AutoCloseable {
     private long log;
 
     /**
-     * What the rollback must allow for.
+     * The circumstances of a rollback.
      *
      * @param leaseEndMillis a file that has changed after this time has another writer
-     * @param mayGetLateWrites tests whether the last home may still send bytes to a path
+     * @param isOnFileServer tests whether a node that is cut off may send bytes to a path when it returns
+     * @param isHomeOff whether the job's last home has lost its memory
      * @param acceptsConflicts continues although others have changed the files
+     * @param stepTimeout max time from a check of the lease to the end of the next step; the same in all attempts
      * @param hasKnownWriter tests whether a late change of a path is expected, and so is no conflict
      */
     public record Options(
             long leaseEndMillis,
-            Predicate<String> mayGetLateWrites,
+            Predicate<String> isOnFileServer,
+            boolean isHomeOff,
             boolean acceptsConflicts,
+            Duration stepTimeout,
             Predicate<String> hasKnownWriter) {
         /** Creates the options for a job whose files have no other writer. */
-        public Options(long leaseEndMillis, Predicate<String> mayGetLateWrites, boolean acceptsConflicts) {
-            this(leaseEndMillis, mayGetLateWrites, acceptsConflicts, _ -> false);
+        public Options(
+                long leaseEndMillis,
+                Predicate<String> isOnFileServer,
+                boolean isHomeOff,
+                boolean acceptsConflicts,
+                Duration stepTimeout) {
+            this(leaseEndMillis, isOnFileServer, isHomeOff, acceptsConflicts, stepTimeout, _ -> false);
         }
     }
 
     /** Follows the rollback, and ends it by an exception. */
     public interface Observer {
-        /** Precedes each record. */
+        /** Precedes each step, and must check the lease. */
         void beforeStep() throws IOException;
     }
 
     private record Content(String path, long inode, int fd) {}
 
     /**
-     * Prepares a rollback, or the rest of one.
+     * Prepares a rollback, or the rest of one. The agent is killed if a step exceeds its timeout.
      *
      * @param firstLog the number of the log that begins at the checkpoint
      */
-    public Rollback(UserAgent agent, String logDirectory, long firstLog, Options options) {
+    public Rollback(UserAgent agent, String logDirectory, long firstLog, Options options, Observer observer)
+            throws IOException {
         this.agent = agent;
         this.logDirectory = logDirectory;
         this.options = options;
-        files = new RollbackFiles(agent);
+        deadline = new RollbackDeadline(agent, options.stepTimeout, observer);
+        files = new RollbackFiles(agent, deadline);
         removed = logDirectory + "/" + firstLog + ".removed";
-        progress = new RollbackProgress(agent, logDirectory + "/" + firstLog + ".progress");
+        progress = new RollbackProgress(agent, logDirectory + "/" + firstLog + ".progress", deadline);
     }
 
     /** Undoes some logs, which are given in ascending order. Returns the accepted conflicts. */
-    public List<String> undo(List<Long> logs, Observer observer) throws IOException {
+    public List<String> undo(List<Long> logs) throws IOException {
         agent.call(Nr.MKDIR, removed, 0700);
         for (long number : logs.reversed()) {
             log = number;
             try (UndoLog records = new UndoLog(agent, logDirectory + "/" + log)) {
+                deadline.suspend();
                 long[] positions = records.positions();
                 for (int i = positions.length - 1; i >= 0; i--) {
                     if (!progress.isDone(log, positions[i])) {
-                        observer.beforeStep();
+                        deadline.renew();
                         undo(records.at(positions[i]).orElseThrow(() -> new IOException("an undo log has changed")));
                     }
                 }
@@ -109,13 +123,14 @@ public final class Rollback implements AutoCloseable {
     }
 
     /** Moves what the rollback has removed to a path on the same file system. Returns false if there is nothing. */
-    public boolean keepRemoved(String path) {
+    public boolean keepRemoved(String path) throws IOException {
+        deadline.renew();
         return agent.call(Nr.RMDIR, removed) != 0
                 && files.status(removed).isPresent()
                 && files.tryRename(removed, path);
     }
 
-    private void undo(UndoRecord record) throws JobRefused {
+    private void undo(UndoRecord record) throws IOException {
         // Only the steps on contents can be repeated in any number.
         if (record.kind() != UndoRecord.Kind.BYTES && record.kind() != UndoRecord.Kind.STATUS) {
             closeContent();
@@ -163,7 +178,7 @@ public final class Rollback implements AutoCloseable {
     }
 
     /** Returns whether the name is free now. */
-    private boolean clear(String path, UndoRecord record) throws JobRefused {
+    private boolean clear(String path, UndoRecord record) throws IOException {
         FileStatus file = files.status(path).orElse(null);
         if (file == null) {
             return true;
@@ -186,7 +201,7 @@ public final class Rollback implements AutoCloseable {
         return true;
     }
 
-    private void undoCreation(UndoRecord record) throws JobRefused {
+    private void undoCreation(UndoRecord record) throws IOException {
         String directory = FileCalls.parent(record.path());
         if (!leadsTo(directory, record.inode())) {
             conflict(directory, "is missing on this node, or is another directory");
@@ -199,7 +214,7 @@ public final class Rollback implements AutoCloseable {
     }
 
     /** The saved file is a further link, or a copy. It returns by a rename if possible, so that it keeps one link. */
-    private void undoRemoval(UndoRecord record) throws JobRefused {
+    private void undoRemoval(UndoRecord record) throws IOException {
         String saved = logDirectory + "/" + log + ".saved/" + FileCalls.name(record.text());
         String path = record.path();
         FileStatus file = files.status(saved).orElse(null);
@@ -220,14 +235,14 @@ public final class Rollback implements AutoCloseable {
         }
     }
 
-    private void replaceByCopy(String source, String path, long inode) {
+    private void replaceByCopy(String source, String path, long inode) throws IOException {
         String draft = FileCalls.parent(path) + "/.fulcrum-rollback-" + Long.toUnsignedString(inode);
         files.copy(source, draft);
         progress.claim(inode, files.status(draft).orElseThrow().inode());
         agent.require("restoring " + path, Nr.RENAME, draft, path);
     }
 
-    private void restoreDirectory(UndoRecord record) throws JobRefused {
+    private void restoreDirectory(UndoRecord record) throws IOException {
         String path = record.path();
         if (files.status(path).filter(file -> file.type() == S_IFDIR).isEmpty() && clear(path, record)) {
             agent.require("creating " + path, Nr.MKDIR, path, 0700);
@@ -236,7 +251,7 @@ public final class Rollback implements AutoCloseable {
         progress.claim(record.inode(), files.status(path).orElseThrow().inode());
     }
 
-    private void undoRename(UndoRecord record) throws JobRefused {
+    private void undoRename(UndoRecord record) throws IOException {
         if (leadsTo(record.path(), record.inode())) {
             return;
         }
@@ -247,7 +262,7 @@ public final class Rollback implements AutoCloseable {
         }
     }
 
-    private Optional<Content> openContent(UndoRecord record) throws JobRefused {
+    private Optional<Content> openContent(UndoRecord record) throws IOException {
         if (content != null && content.inode == record.inode() && content.path.equals(record.path())) {
             return Optional.of(content);
         }
@@ -260,7 +275,7 @@ public final class Rollback implements AutoCloseable {
             conflict(path, "was removed or replaced by somebody else");
             return Optional.empty();
         }
-        if (!progress.isClaimed(file.inode())) {
+        if (!progress.isClaimedLately(file.inode())) {
             claimContent(path, file, record.inode());
         }
         content = new Content(path, record.inode(), files.open(path, O_RDWR));
@@ -268,21 +283,32 @@ public final class Rollback implements AutoCloseable {
     }
 
     /** A client of NFS that was cut off sends its pages when it returns. They cannot reach a copy. */
-    private void claimContent(String path, FileStatus file, long recorded) throws JobRefused {
+    private void claimContent(String path, FileStatus file, long recorded) throws IOException {
         checkWriters(path, file);
-        if (!options.mayGetLateWrites.test(path)) {
+        boolean wasInterrupted = progress.isClaimed(file.inode());
+        if (options.isHomeOff && !wasInterrupted || !options.isOnFileServer.test(path)) {
             progress.claim(recorded, file.inode());
         } else if (files.isDatabase(path) || agent.call(Nr.ACCESS, FileCalls.parent(path), W_OK) != 0) {
             conflict(
                     path,
-                    "cannot be replaced by a copy, and the job's last node may write to it until that node has rebooted");
+                    "cannot be replaced by a copy, and "
+                            + (wasInterrupted
+                                    ? "a node that has begun the rollback may still write to it"
+                                    : "the job's last node may write to it until that node has rebooted"));
             progress.claim(recorded, file.inode());
         } else {
             replaceByCopy(path, path, recorded);
         }
     }
 
-    private void closeContent() {
+    private void closeContent() throws IOException {
+        if (content != null) {
+            syncContent();
+            deadline.renew();
+        }
+    }
+
+    private void syncContent() {
         Content last = content;
         content = null;
         if (last != null) {
@@ -291,7 +317,7 @@ public final class Rollback implements AutoCloseable {
     }
 
     /** One sparse file gets all bytes that a file loses, at their offsets. */
-    private void keepBytes(Content file, long start, long end) {
+    private void keepBytes(Content file, long start, long end) throws IOException {
         long size = agent.call(Nr.LSEEK, file.fd, 0, SEEK_END);
         if (start < Math.min(size, end)) {
             files.copyRange(
@@ -302,7 +328,7 @@ public final class Rollback implements AutoCloseable {
         }
     }
 
-    private void restoreBytes(UndoRecord record) throws JobRefused {
+    private void restoreBytes(UndoRecord record) throws IOException {
         Content file = openContent(record).orElse(null);
         if (file == null) {
             return;
@@ -325,7 +351,7 @@ public final class Rollback implements AutoCloseable {
         }
     }
 
-    private void restoreStatus(UndoRecord record) throws JobRefused {
+    private void restoreStatus(UndoRecord record) throws IOException {
         if ((record.mode() & S_IFMT) != S_IFREG) {
             if (leadsTo(record.path(), record.inode())) {
                 agent.call(Nr.CHMOD, record.path(), record.mode() & S_IALLUGO);
@@ -343,6 +369,11 @@ public final class Rollback implements AutoCloseable {
 
     @Override
     public void close() {
-        progress.close();
+        try (progress) {
+            deadline.suspend();
+            syncContent();
+            progress.end();
+            deadline.close();
+        }
     }
 }

@@ -14,6 +14,7 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,7 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
 
 /** The steps of a rollback that need several calls. All of them have the rights of the job's user. */
-record RollbackFiles(UserAgent agent) {
+record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
     /** One call must end within the timeout of an agent. */
     private static final long PART_BYTES = 64L << 20;
 
@@ -45,28 +46,32 @@ record RollbackFiles(UserAgent agent) {
         return (int) Kernel.check(fd, "opening " + path);
     }
 
+    /** Suspends the deadline. */
     void syncAndClose(int fd, String path) {
+        deadline.suspend();
         long result = agent.call(Nr.FSYNC, fd);
         agent.call(Nr.CLOSE, fd);
         Kernel.check(result, "writing " + path);
     }
 
     /** Copies a range of an open file to the same offsets of another file, which is created if necessary. */
-    void copyRange(int from, String to, long start, long end) {
+    void copyRange(int from, String to, long start, long end) throws IOException {
         int fd = open(to, O_WRONLY | O_CREAT);
         agent.call(Nr.LSEEK, fd, start, SEEK_SET);
         long sent = 1;
         for (long offset = start; offset < end && sent > 0; offset += sent) {
+            deadline.suspend();
             sent = Kernel.check(
                     agent.call(Nr.SENDFILE, fd, from, longs(offset), Math.min(PART_BYTES, end - offset)),
                     "writing " + to);
             agent.call(Nr.FDATASYNC, fd);
+            deadline.renew();
         }
         agent.call(Nr.CLOSE, fd);
     }
 
     /** Copies a file that is no directory, and replaces an incomplete earlier copy. */
-    void copy(String from, String to) {
+    void copy(String from, String to) throws IOException {
         FileStatus source = status(from).orElseThrow(() -> new KernelException("copying " + from, Errno.ENOENT));
         agent.call(Nr.UNLINK, to);
         if (source.type() == S_IFLNK) {

@@ -51,6 +51,7 @@ final class GuardedProgram implements AutoCloseable {
     final Path work;
     final UserAgent agent;
     final Guard guard;
+    private final Agent.Programs programs;
     private final Path control;
     private final Path store;
     private final Agent keeper;
@@ -63,8 +64,7 @@ final class GuardedProgram implements AutoCloseable {
         for (Path parent : List.of(base, storage)) {
             Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rwxrwxrwx"));
         }
-        Agent.Programs programs =
-                Agent.Programs.unpack(Path.of("target", "guarded-program").toAbsolutePath());
+        programs = Agent.Programs.unpack(Path.of("target", "guarded-program").toAbsolutePath());
         agent = new UserAgent(Agent.start(programs), USER, 0);
         work = createDirectory(base.resolve("work"));
         control = createDirectory(base.resolve("control"));
@@ -132,8 +132,9 @@ final class GuardedProgram implements AutoCloseable {
 
     /** Undoes all logs from one on. Returns the accepted conflicts. */
     List<String> rollBack(long firstLog, Rollback.Options options, Rollback.Observer observer) throws IOException {
-        try (Rollback rollback = new Rollback(agent, store + "/undo", firstLog, options)) {
-            return rollback.undo(LongStream.rangeClosed(firstLog, log).boxed().toList(), observer);
+        try (UserAgent own = new UserAgent(Agent.start(programs), USER, 0);
+                Rollback rollback = new Rollback(own, store + "/undo", firstLog, options, observer)) {
+            return rollback.undo(LongStream.rangeClosed(firstLog, log).boxed().toList());
         }
     }
 

@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -34,7 +37,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("lab")
 @Timeout(300)
 class RollbackTest {
-    private static final Rollback.Options PLAIN = new Rollback.Options(Long.MAX_VALUE, _ -> false, false);
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+    private static final Rollback.Options PLAIN = local(Long.MAX_VALUE, false);
+
+    private static Rollback.Options local(long leaseEndMillis, boolean acceptsConflicts) {
+        return new Rollback.Options(leaseEndMillis, _ -> false, false, acceptsConflicts, STEP_TIMEOUT);
+    }
 
     static LongStream seeds() {
         return new Random(TestRun.seed()).longs(TestRun.quickOrFull(8, 120), 0, Integer.MAX_VALUE);
@@ -70,7 +78,9 @@ class RollbackTest {
                                             Long.MAX_VALUE,
                                             path -> replacesFiles
                                                     && program.agent.call(Nr.ACCESS, FileCalls.parent(path), W_OK) == 0,
-                                            false),
+                                            false,
+                                            false,
+                                            STEP_TIMEOUT),
                                     () -> {
                                         if (random.nextInt(40) == 0) {
                                             throw new InterruptedIOException();
@@ -111,6 +121,40 @@ class RollbackTest {
         }
     }
 
+    /**
+     * The first node has begun to restore the file, and is delayed after a check of its lease. Its dirty pages arrive
+     * last.
+     */
+    @Test
+    void delayedAttemptDoesNotDisturbTheNextOne(@TempDir Path base) throws IOException {
+        Duration timeout = Duration.ofSeconds(1);
+        Rollback.Options onServer = new Rollback.Options(Long.MAX_VALUE, _ -> true, true, false, timeout);
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("table = open('table', 'wb', 0); table.write(b'a' * 200_000)");
+            SortedMap<String, String> expected = program.tree();
+            long first = program.checkpoint();
+            program.run("os.pwrite(table.fileno(), b'b', 0); os.pwrite(table.fileno(), b'b', 100_000)");
+            program.crash();
+            Path table = program.work.resolve("table");
+            try (FileChannel dirtyPages = FileChannel.open(table, StandardOpenOption.WRITE)) {
+                assertThrows(
+                        RuntimeException.class,
+                        () -> program.rollBack(first, onServer, () -> {
+                            if (Files.readString(table).lastIndexOf('b') == 0) {
+                                LockSupport.parkNanos(timeout.plusMillis(50).toNanos());
+                            }
+                        }));
+                assertEquals(0, Files.readString(table).lastIndexOf('b'));
+
+                long startNanos = System.nanoTime();
+                assertEquals(List.of(), program.rollBack(first, onServer, () -> {}));
+                assertTrue(System.nanoTime() - startNanos > timeout.toNanos());
+                dirtyPages.write(ByteBuffer.wrap(new byte[] {'c'}), 100_000);
+            }
+            assertEquals(expected, program.tree());
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"log, has changed after", "results/other, is in a directory"})
     void fileOfAnotherWriterStopsTheRollback(String name, String cause, @TempDir Path base) throws IOException {
@@ -123,19 +167,14 @@ class RollbackTest {
             LockSupport.parkNanos(50_000_000);
             Path file = Files.writeString(
                     program.work.resolve(name), "other", StandardOpenOption.APPEND, StandardOpenOption.CREATE);
-            String refusal = assertThrows(
-                            JobRefused.class,
-                            () -> program.rollBack(first, new Rollback.Options(end, _ -> false, false), () -> {}))
+            String refusal = assertThrows(JobRefused.class, () -> program.rollBack(first, local(end, false), () -> {}))
                     .reason()
                     .text();
             assertTrue(
                     refusal.contains(file + " " + cause)
                             && Files.readString(file).endsWith("other"),
                     refusal);
-            assertEquals(
-                    1,
-                    program.rollBack(first, new Rollback.Options(end, _ -> false, true), () -> {})
-                            .size());
+            assertEquals(1, program.rollBack(first, local(end, true), () -> {}).size());
         }
     }
 
