@@ -52,6 +52,9 @@ public final class Chaos {
             }
         }
         try (Lab lab = ChaosLab.up(options)) {
+            if (options.subject() == ChaosOptions.Subject.PROTECTED_JOBS) {
+                return new ProtectedChaos(lab, options).runAll();
+            }
             return options.subject() == ChaosOptions.Subject.JOBS
                     ? new JobChaos(lab, options).runAll()
                     : new PartChaos(lab, options).runAll();
@@ -61,6 +64,7 @@ public final class Chaos {
     private static String help() {
         return """
             usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--sites | --jobs | --parts] [--config LINE]... [--seed S] [--programs K] [--json]
+                   ./fulcrum lab chaos --crashes N [--config LINE]... [--seed S] [--programs K] [--json]
 
             Moves programs at random between the three nodes of a separate lab. Each program must end with the same
             result as without moves. Any other result is printed as a divergence. The moves have random wanted
@@ -72,10 +76,12 @@ public final class Chaos {
               --jobs         move and hibernate whole jobs; --faults then cuts the power of each machine at each fault point
               --parts        move the parts of jobs with three nodes, two at once; --faults then causes an error, kills the
                              runtime, or cuts the link at each fault point
+              --crashes N    move nothing, but run protected jobs on five nodes and on GlusterFS; cut the power or the link
+                             of a node, or kill its runtime, N times. No job may have two copies at once
               --config LINE  add KEY=VALUE to the configuration of all nodes, or 'NODE: KEY=VALUE' to that of one
               --vm           run n3 as a virtual machine with Debian's kernel and a basic processor; ten times slower
               --seed S       repeat the random choices of an earlier run; by default, the seed is new and is printed
-              --programs K   number of programs that run at the same time, default %d; with --jobs %d, with --parts %d
+              --programs K   number of programs that run at the same time, default %d; with --jobs %d, with --parts %d, with --crashes %d
               --json         print JSON instead of the table
 
             Programs: %s.
@@ -86,6 +92,7 @@ public final class Chaos {
                 ChaosOptions.DEFAULT_PROGRAMS,
                 JobKind.mix().size(),
                 ChaosOptions.DEFAULT_JOBS_WITH_PARTS,
+                ChaosOptions.DEFAULT_PROTECTED_JOBS,
                 String.join(
                         ", ", Programs.ALL.stream().map(Programs.Program::name).toList()),
                 String.join(

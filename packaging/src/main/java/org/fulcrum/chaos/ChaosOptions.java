@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
+import org.fulcrum.lab.GlusterVolume;
 
 /**
  * Options of a chaos run.
  *
- * @param moves number of moves that must succeed
+ * @param moves number of moves that must succeed; for protected jobs, the number of outages
  * @param seed seed of all random choices
  * @param programs number of programs or jobs that run at the same time
  * @param faults true to pause and kill runtimes and to disturb the network during the run
@@ -33,6 +34,7 @@ record ChaosOptions(
     static final int DEFAULT_MOVES = 300;
     static final int DEFAULT_PROGRAMS = 3;
     static final int DEFAULT_JOBS_WITH_PARTS = 2;
+    static final int DEFAULT_PROTECTED_JOBS = 6;
     private static final int MAX_MOVES = 1_000_000;
     private static final int MAX_PROGRAMS = 64;
     private static final int MAX_SEED = 1 << 20;
@@ -41,7 +43,9 @@ record ChaosOptions(
     enum Subject {
         PROGRAMS,
         JOBS,
-        PARTS
+        PARTS,
+        /** Protected jobs, whose nodes fail. */
+        PROTECTED_JOBS
     }
 
     /**
@@ -58,6 +62,7 @@ record ChaosOptions(
         boolean sites = false;
         boolean jobs = false;
         boolean parts = false;
+        OptionalInt crashes = OptionalInt.empty();
         List<String> config = new ArrayList<>();
         boolean json = false;
         boolean help = false;
@@ -72,6 +77,7 @@ record ChaosOptions(
                 case "--config" -> config.add(configLine(arguments, ++i));
                 case "--jobs" -> jobs = true;
                 case "--parts" -> parts = true;
+                case "--crashes" -> crashes = OptionalInt.of(number(arguments, ++i, MAX_MOVES));
                 case "--json" -> json = true;
                 case "-h", "--help" -> help = true;
                 default -> throw new IllegalArgumentException("unknown option '" + arguments[i] + "'");
@@ -83,18 +89,32 @@ record ChaosOptions(
         if (parts && (jobs || machine || sites)) {
             throw new IllegalArgumentException("--parts cannot be combined with --jobs, --vm or --sites");
         }
+        if (crashes.isPresent()
+                && (parts
+                        || jobs
+                        || machine
+                        || sites
+                        || faults
+                        || List.of(arguments).contains("--moves"))) {
+            throw new IllegalArgumentException(
+                    "--crashes cannot be combined with --moves, --faults, --jobs, --parts, --vm or --sites");
+        }
         if (machine && faults) {
             throw new IllegalArgumentException(
                     "--vm and --faults cannot be combined: faults do not reach a virtual machine");
         }
-        Subject subject = parts ? Subject.PARTS : jobs ? Subject.JOBS : Subject.PROGRAMS;
+        Subject subject = crashes.isPresent()
+                ? Subject.PROTECTED_JOBS
+                : parts ? Subject.PARTS : jobs ? Subject.JOBS : Subject.PROGRAMS;
         int count = programs.orElse(
                 switch (subject) {
                     case PROGRAMS -> DEFAULT_PROGRAMS;
                     case JOBS -> JobKind.mix().size();
                     case PARTS -> DEFAULT_JOBS_WITH_PARTS;
+                    case PROTECTED_JOBS -> DEFAULT_PROTECTED_JOBS;
                 });
-        return new ChaosOptions(moves, seed, count, faults, machine, sites, subject, List.copyOf(config), json, help);
+        return new ChaosOptions(
+                crashes.orElse(moves), seed, count, faults, machine, sites, subject, List.copyOf(config), json, help);
     }
 
     private static String configLine(String[] arguments, int at) {
@@ -107,18 +127,20 @@ record ChaosOptions(
 
     /** Returns the arguments of {@code lab up}. */
     List<String> labArguments() {
+        boolean hasVolume = subject == Subject.PROTECTED_JOBS;
+        List<String> nodes = hasVolume ? ProtectedChaos.NODES : Chaos.NODES;
         List<String> words = new ArrayList<>(
-                sites
-                        ? List.of("--site", "a:2", "--site", "b:1")
-                        : List.of("--nodes", Integer.toString(Chaos.NODES.size())));
+                sites ? List.of("--site", "a:2", "--site", "b:1") : List.of("--nodes", Integer.toString(nodes.size())));
         if (vm) {
             words.addAll(List.of("--vm", Chaos.NODES.getLast()));
         }
         // Nodes that measured their speed during other work would differ by chance.
-        Stream.concat(Stream.of("speed=1"), config.stream())
+        Stream.concat(
+                        hasVolume ? Stream.of("speed=1", "warm.up=no", GlusterVolume.STORE) : Stream.of("speed=1"),
+                        config.stream())
                 .flatMap(line -> line.matches("n[1-3]:.*")
                         ? Stream.of(line)
-                        : Chaos.NODES.stream().map(node -> node + ": " + line))
+                        : nodes.stream().map(node -> node + ": " + line))
                 .forEach(line -> words.addAll(List.of("--config", line)));
         return words;
     }

@@ -22,6 +22,7 @@ final class Tally {
     private int moves;
     private int cancellations;
     private int hibernations;
+    private int restarts;
 
     /** Counters of one program. */
     private static final class Row {
@@ -41,6 +42,16 @@ final class Tally {
     /** Counts that a move has gone through the checkpoint directory. */
     synchronized void countHibernation() {
         hibernations++;
+    }
+
+    /** Counts the restarts of a protected job. */
+    synchronized void countRestarts(int count) {
+        restarts += count;
+    }
+
+    /** Returns the number of restarts. */
+    synchronized int restarts() {
+        return restarts;
     }
 
     /** Counts moves that were cancelled on purpose. */
@@ -144,6 +155,9 @@ final class Tally {
         if (hibernations > 0) {
             out.append(hibernations).append(" of the moves were a hibernation and a resume.\n");
         }
+        if (restarts > 0) {
+            out.append("The jobs have restarted ").append(restarts).append(" times.\n");
+        }
         if (!faults.isEmpty()) {
             out.append("Faults: ").append(faults).append(".\n");
         }
@@ -161,6 +175,7 @@ final class Tally {
         all.put("moves", moves);
         all.put("cancelledMoves", cancellations);
         all.put("hibernations", hibernations);
+        all.put("restarts", restarts);
         all.put("faults", faults);
         all.put("programs", rows);
         all.put("failedMoves", failedMoves);

@@ -61,6 +61,7 @@ class ChaosOptionsTest {
                 "--config wait-killable",
                 "300",
                 "--vm --faults",
+                "--crashes 5 --faults",
                 "--parts --jobs",
                 "--parts --sites"
             })

@@ -1,0 +1,26 @@
+package org.fulcrum.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.fulcrum.lab.Lab;
+import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.TestRun;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Lets the nodes of protected jobs fail at random, like {@code ./fulcrum lab chaos --crashes}. */
+@SecondTier
+@Tag("lab")
+@Tag("chaos")
+@Tag("runtime.job")
+class ProtectedChaosTest {
+    @Test
+    void jobsRunOnceAndHaveTheFilesOfAnUndisturbedRun() throws InterruptedException {
+        ChaosOptions options = ChaosOptions.parse(
+                "--crashes", "12", "--seed", Long.toString(Math.floorMod(TestRun.seed(), 1 << 20) + 1));
+        try (Lab lab = Lab.upWithArguments("t-crashes", options.labArguments().toArray(String[]::new))) {
+            Tally tally = new ProtectedChaos(lab, options).runAll();
+            assertTrue(tally.isSuccess(false) && tally.restarts() > 0, tally.table(options));
+        }
+    }
+}
