@@ -1,8 +1,10 @@
 package org.fulcrum.runtime.core.residency;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -14,7 +16,7 @@ import java.util.Set;
  * Not thread-safe.
  */
 public final class LeaseExpiry {
-    private record Sighting(ImageLease lease, long nanos) {}
+    private record Sighting(ImageLease lease, long nanos, long endNanos) {}
 
     private final Map<String, Sighting> byDirectory = new HashMap<>();
 
@@ -22,9 +24,20 @@ public final class LeaseExpiry {
     public boolean hasEnded(String directory, ImageLease lease, Duration timeout, long nowNanos) {
         Sighting first = byDirectory.merge(
                 directory,
-                new Sighting(lease, nowNanos),
+                new Sighting(lease, nowNanos, nowNanos + timeout.toNanos() + timeout.toNanos() / 4),
                 (earlier, now) -> earlier.lease.equals(now.lease) ? earlier : now);
-        return lease.expires() && nowNanos - first.nanos >= timeout.toNanos() + timeout.toNanos() / 4;
+        return lease.expires() && nowNanos - first.endNanos >= 0;
+    }
+
+    /**
+     * Returns the time until the next lease ends, unless it is renewed. Leaves out the leases that have ended before
+     * {@code nowNanos}.
+     */
+    public Optional<Duration> timeToNextEnd(long nowNanos) {
+        return byDirectory.values().stream()
+                .filter(first -> first.lease.expires() && first.endNanos - nowNanos > 0)
+                .map(first -> Duration.ofNanos(first.endNanos - nowNanos))
+                .min(Comparator.naturalOrder());
     }
 
     /** Returns whether the lease that was last noted has missed three of the six renewals of one timeout. */

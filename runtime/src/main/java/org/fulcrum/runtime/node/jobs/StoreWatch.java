@@ -71,6 +71,7 @@ public final class StoreWatch implements AutoCloseable {
     private volatile boolean isWanted = true;
     private volatile boolean closed;
     private String lastFailure = "";
+    private long lastWorkNanos;
 
     /** The stored jobs by their ids, with the times at which they were stored. */
     private record Listing(Map<String, Long> millisByJob, long atNanos) {}
@@ -130,9 +131,24 @@ public final class StoreWatch implements AutoCloseable {
             } catch (OperatorException | IOException | RuntimeException e) {
                 report(Failures.describe(e));
             }
-            LockSupport.parkNanos(
-                    Math.clamp(SLEEP_PER_WORK * (System.nanoTime() - startNanos), QUICK.toNanos(), SLOW.toNanos()));
+            LockSupport.parkNanos(pauseAfter(startNanos));
         }
+    }
+
+    /**
+     * Only two slow listings in a row slow this thread down. An outage of the storage must not delay the restarts after
+     * it.
+     */
+    private long pauseAfter(long startNanos) {
+        long workNanos = System.nanoTime() - startNanos;
+        long usualNanos = Math.min(workNanos, lastWorkNanos);
+        lastWorkNanos = lastFailure.isEmpty() ? workNanos : 0;
+        long pauseNanos = Math.clamp(SLEEP_PER_WORK * usualNanos, QUICK.toNanos(), SLOW.toNanos());
+        return Math.min(
+                pauseNanos,
+                leases.timeToNextEnd(startNanos)
+                        .map(time -> time.toNanos() - workNanos)
+                        .orElse(pauseNanos));
     }
 
     private void report(String failure) {

@@ -111,6 +111,14 @@ class LeaseExpiryTest {
     }
 
     @Test
+    void nextEndIsKnownUntilItHasPassed() {
+        LeaseExpiry expiry = new LeaseExpiry();
+        assertFalse(hasEnded(expiry, 0, 1, TIMEOUT));
+        assertEquals(Optional.of(Duration.ofSeconds(2)), expiry.timeToNextEnd(TimeUnit.SECONDS.toNanos(4)));
+        assertEquals(Optional.empty(), expiry.timeToNextEnd(TimeUnit.SECONDS.toNanos(6)));
+    }
+
+    @Test
     void withdrawnLeaseNeverEnds() {
         LeaseExpiry expiry = new LeaseExpiry();
         ImageLease lease = ImageLease.parse("lease.withdrawn.j-a-1f.n1.example").orElseThrow();
