@@ -39,11 +39,25 @@ void target_ignore(const char *path)
 		_exit(EX_OSERR);
 }
 
-static bool is_ignored(const char *path)
+/* A container may have mounted a shared directory below an ignored path. Only the device reveals that. */
+static bool is_as_on_node(int fd, const char *top, const char *path)
+{
+	struct stat file, named;
+	struct statfs system;
+
+	if (fstatfs(fd, &system) != 0 || fstat(fd, &file) != 0)
+		return false;
+	if (system.f_type == TMPFS_MAGIC || system.f_blocks == 0 || (stat(top, &named) == 0 && named.st_dev == file.st_dev))
+		return true;
+	return stat(strndupa(path, (size_t)(strrchr(path, '/') - path + 1)), &named) == 0 && named.st_dev == file.st_dev;
+}
+
+/* `fd` is the file, or its directory. */
+static bool is_ignored(const char *path, int fd)
 {
 	for (const char *word = ignored; word != NULL; word = argz_next(ignored, ignored_bytes, word))
 		if (strncmp(path, word, strlen(word)) == 0 && (path[strlen(word)] == '/' || path[strlen(word)] == '\0'))
-			return true;
+			return is_as_on_node(fd, word, path);
 	return false;
 }
 
@@ -138,7 +152,7 @@ static void find_open_file(struct target *target, int fd)
 {
 	struct stat status, named;
 
-	if (find_path(target, fd, &status) && !is_ignored(target->path)) {
+	if (find_path(target, fd, &status) && !is_ignored(target->path, fd)) {
 		char *mark = target->path + strlen(target->path) - strlen(deleted_mark);
 
 		target->status = status;
@@ -181,7 +195,7 @@ static void find_name(struct target *target, int directory, const char *name)
 	if (strlen(name) > NAME_MAX || !find_path(target, directory, &target->directory))
 		return;
 	strcat(strcat(target->path, target->path[1] == '\0' ? "" : "/"), name);
-	if (is_ignored(target->path))
+	if (is_ignored(target->path, directory))
 		target->state = TARGET_EXEMPT;
 	else
 		complete(target, directory, &(struct stat){.st_dev = target->directory.st_dev, .st_ino = target->directory.st_ino}, true);
