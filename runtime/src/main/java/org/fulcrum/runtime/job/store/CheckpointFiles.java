@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.store;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -121,6 +122,12 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     private void remove(Predicate<String> isMeant) {
         directory.names().stream().filter(isMeant).forEach(name -> agent.removeTree(directory.path() + "/" + name));
+    }
+
+    /** Returns when the label was written, by the clock of the file server. */
+    public Optional<Long> labelMillis() {
+        return FileStatus.fromServer(agent, directory.path() + "/" + ImageDirectory.LABEL)
+                .map(status -> TimeUnit.NANOSECONDS.toMillis(status.modifiedNanos()));
     }
 
     /** Notes that the lease of a home has ended. */
