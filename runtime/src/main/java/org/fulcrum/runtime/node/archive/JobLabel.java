@@ -10,8 +10,17 @@ import org.fulcrum.runtime.node.membership.Visibility;
  *
  * @param id empty for one of the user's jobs that is not known more exactly
  * @param slurmId empty if the job is no job of Slurm
+ * @param isProtected whether the job restarts after the crash of its home; release 0.2 omits this key
  */
-record JobLabel(String id, String slurmId, String name, String command, int uid, String user, int firstPid) {
+record JobLabel(
+        String id,
+        String slurmId,
+        String name,
+        String command,
+        int uid,
+        String user,
+        int firstPid,
+        boolean isProtected) {
     private static final int MAX_CHARS = 100;
 
     JobLabel {
@@ -20,15 +29,27 @@ record JobLabel(String id, String slurmId, String name, String command, int uid,
         command = PlainText.shortened(command, MAX_CHARS);
     }
 
+    JobLabel(String id, String slurmId, String name, String command, int uid, String user, int firstPid) {
+        this(id, slurmId, name, command, uid, user, firstPid, false);
+    }
+
     static JobLabel of(Job job) {
-        return new JobLabel(job.id(), job.slurmId(), job.name(), job.command(), job.uid(), job.user(), job.firstPid());
+        return new JobLabel(
+                job.id(),
+                job.slurmId(),
+                job.name(),
+                job.command(),
+                job.uid(),
+                job.user(),
+                job.firstPid(),
+                job.isProtected());
     }
 
     /** A name can reveal as much as an argument. */
     JobLabel visibleTo(Visibility view) {
         return view.reader().seesArgumentsOf(uid)
                 ? this
-                : new JobLabel(id, slurmId, "", view.command(uid, command), uid, user, firstPid);
+                : new JobLabel(id, slurmId, "", view.command(uid, command), uid, user, firstPid, isProtected);
     }
 
     JobName toName() {

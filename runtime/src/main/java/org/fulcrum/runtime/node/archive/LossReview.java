@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -232,6 +233,17 @@ final class LossReview {
                 .toList();
     }
 
+    /**
+     * Returns whether a protected job has restarted. A process without the id of its job goes with the job's other
+     * processes.
+     */
+    private boolean needsNoHome(StoredProgram program) {
+        String id = Objects.requireNonNull(program.job()).id();
+        return id.isEmpty()
+                || present.values().stream()
+                        .anyMatch(report -> !report.name().equals(program.home()) && rosters.isHome(report, id));
+    }
+
     private Fate fate(Loss loss, StoredProgram program, boolean nodeRuns) {
         boolean homeDied = program.home().equals(loss.node());
         if (program.uid() == StoredProgram.FOREIGN_UID) {
@@ -242,6 +254,9 @@ final class LossReview {
                                     .anyMatch(guest -> guest.key().equals(program.key()))
                     ? Fate.NOT_LOST
                     : Fate.UNKNOWN;
+        }
+        if (homeDied && program.isProtected() && (nodeRuns || needsNoHome(program))) {
+            return Fate.NOT_LOST; // if the job had no usable checkpoint, its home reports the loss
         }
         NodeReport home = present.get(program.home());
         if (home == null || (homeDied && !nodeRuns)) {

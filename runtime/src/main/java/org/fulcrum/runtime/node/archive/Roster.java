@@ -57,7 +57,7 @@ record Roster(String node, long incarnation, List<Entry> jobs, Set<Integer> othe
                         .map(Entry::job)
                         .filter(job -> job.uid() == uid && !others.contains(pid))
                         .findFirst()
-                        .map(job -> new JobLabel("", "", "", "", uid, job.user(), 0)));
+                        .map(job -> new JobLabel("", "", "", "", uid, job.user(), 0, job.isProtected())));
     }
 
     boolean knows(int pid) {

@@ -24,6 +24,14 @@ final class Rosters {
                 .filter(roster -> roster.incarnation() == report.incarnation());
     }
 
+    /** Returns whether the node of a report is the home of a job. */
+    boolean isHome(NodeReport report, String jobId) {
+        return of(report)
+                .filter(roster -> roster.jobs().stream()
+                        .anyMatch(entry -> entry.job().id().equals(jobId)))
+                .isPresent();
+    }
+
     /** Returns a process of a report with its job. */
     StoredProgram program(NodeReport report, HomeReport home) {
         return new StoredProgram(

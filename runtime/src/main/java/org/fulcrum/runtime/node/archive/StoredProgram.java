@@ -29,6 +29,11 @@ record StoredProgram(
         this(home, pid, uid, user, command, null);
     }
 
+    /** Returns whether the program belongs to a job that restarts after the crash of its home. */
+    boolean isProtected() {
+        return job != null && job.isProtected();
+    }
+
     ProcessKey key() {
         return new ProcessKey(home, pid);
     }
@@ -50,7 +55,8 @@ record StoredProgram(
                                 PlainText.shortened(job.command(), maxChars),
                                 job.uid(),
                                 job.user(),
-                                job.firstPid()));
+                                job.firstPid(),
+                                job.isProtected()));
     }
 
     Optional<StoredProgram> visibleTo(Visibility view) {

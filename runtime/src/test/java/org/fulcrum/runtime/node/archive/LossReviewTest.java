@@ -147,6 +147,26 @@ class LossReviewTest {
     }
 
     @Test
+    void protectedJobIsUnreachableUntilItRestartsAndIsNeverLost() {
+        Roster.Entry first = new Roster.Entry(new JobLabel("j-a", "", "", "", 0, "ann", 5, true), Set.of(5), "");
+        Roster.Entry second = new Roster.Entry(new JobLabel("j-b", "", "", "", 0, "ann", 6, true), Set.of(6), "");
+        report("n1", 1, 2);
+        report("n2", 1, 2, Reports.home("n2", 5).build(), Reports.home("n2", 6).build());
+        rosters.add(new Roster("n2", 1, List.of(first, second), Set.of()));
+        pass(1);
+        silence("n2");
+        pass(8);
+        assertEquals(List.of("n2 not responding [] unreachable [n2:5, n2:6]"), shown());
+        rosters.add(new Roster("n3", 1, List.of(first), Set.of()));
+        pass(1);
+        assertEquals(List.of("n2 not responding [] unreachable [n2:6]"), shown());
+        report("n2", 2, 1);
+        pass(1);
+        assertEquals(List.of(), shown());
+        assertEquals(List.of("node n2", "death n2"), listedEvents());
+    }
+
+    @Test
     void refusedConnectionProvesTheDeathAndTheLossOfGuests() {
         silence("n2");
         refusing.add("n2");
