@@ -95,7 +95,7 @@ final class SampleJobs implements Jobs {
         String name = NAMES_BY_PROGRAM.getOrDefault(program, hasSlurm ? "run.sh" : "");
         bytesById.put(
                 id, members.stream().mapToLong(ProcessSnapshot::residentBytes).sum());
-        return new JobSnapshot(
+        JobSnapshot job = new JobSnapshot(
                 new JobKey(id, first.key().home(), pid),
                 hasSlurm ? "slurm/" + pid + " " + name : name,
                 "running",
@@ -115,6 +115,9 @@ final class SampleJobs implements Jobs {
                 Optional.empty(),
                 hasSlurm ? Integer.toString(pid) : "",
                 Optional.empty());
+        return program.equals("python3")
+                ? job.with(new JobSnapshot.Checkpoints(600_000, Optional.of(now.minusSeconds(200)), ""))
+                : job;
     }
 
     @Override

@@ -143,6 +143,35 @@ class JobsAtDeskTest {
     }
 
     @Test
+    void protectedJobIsMarkedAndItsPageShowsTheRestart() {
+        try (Lab lab = Lab.up("t-protected-desk", 3);
+                ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
+            String start = "cd /; setsid -f fulcrum-run --protect 10m --name $0 -- sleep 1000 </dev/null 2>/dev/null";
+            lab.exec("n2", "sh", "-c", start + " >/dev/null", "safe").requireSuccess();
+            Process caller = lab.startCommand("n3", "sh", "-c", start + " | cat", "piped");
+            String safe = "#job-" + awaitJob(lab, "safe");
+            String piped = "#job-" + awaitJob(lab, "piped");
+            console.read("#card-n2 " + safe, ", protected");
+            console.read(piped, ", no usable checkpoint");
+            console.pictures("protected-chips");
+            console.type(piped, "I");
+            console.read("#job-protection", "No usable checkpoint: it uses a terminal, pipe");
+            console.press("#job-close");
+
+            lab.fulcrum("n1", "cordon", "n3").requireSuccess();
+            lab.off("n2");
+            console.read("#card-n1 " + safe, ", protected");
+            console.type("#card-n1 " + safe, "I");
+            console.read("#job-protection", "Checkpoints every 10 min. The last usable one is ");
+            console.read("#job-restarts", "the job has died on n2, and repeats about ");
+            console.pictures("protected-page");
+            console.press("#job-close");
+            console.pictures("protected-restarted");
+            caller.destroy();
+        }
+    }
+
+    @Test
     void jobWithTwoPartsIsOneJobAndOnePartIsDragged() {
         try (Lab lab = Lab.up("t-parts-desk", 3);
                 ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {

@@ -45,6 +45,9 @@ public record ClusterEvent(
         String job,
         Optional<JobName> jobName) {
 
+    /** Begins the reason of a move that is the restart of a protected job. */
+    public static final String RESTART = "restart: ";
+
     /** Copies the warnings. The JSON of release 0.2 has none. */
     public ClusterEvent {
         warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
@@ -55,6 +58,13 @@ public record ClusterEvent(
     /** Returns {@link #detail}, followed by the warnings. */
     public String detailWithWarnings() {
         return detail + warnings.stream().map(text -> "; warning: " + text).collect(Collectors.joining());
+    }
+
+    /** Returns where a protected job has died and how much work it repeats, if this event is its restart. */
+    public Optional<String> restart() {
+        return kind == Kind.MOVE && reason.startsWith(RESTART)
+                ? Optional.of(reason.substring(RESTART.length()))
+                : Optional.empty();
     }
 
     /** The kinds of events. */

@@ -83,7 +83,9 @@ public final class EventText {
     /** Returns what happened, in one short line. */
     public static String summary(ClusterEvent event) {
         String what;
-        if (event.kind() == ClusterEvent.Kind.MOVE) {
+        if (event.restart().isPresent()) {
+            what = "restarted on " + PlainText.of(event.to());
+        } else if (event.kind() == ClusterEvent.Kind.MOVE) {
             what = node(event)
                     + (event.result() == ClusterEvent.Result.DONE
                             ? (event.warnings().isEmpty() ? "" : " with a warning")

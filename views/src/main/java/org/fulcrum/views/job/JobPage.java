@@ -1,6 +1,7 @@
 package org.fulcrum.views.job;
 
 import java.time.Clock;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import javafx.css.PseudoClass;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
 import javafx.scene.layout.Priority;
@@ -33,6 +35,7 @@ import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
+import org.fulcrum.views.kit.data.ProtectionText;
 import org.fulcrum.views.kit.data.RowMark;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.table.IndexedRows;
@@ -46,6 +49,8 @@ public final class JobPage extends ModalLayer {
     private static final double MARGIN = 16;
     private static final int COMMAND_CHARACTERS = 80;
 
+    private static final PseudoClass AT_RISK = PseudoClass.getPseudoClass("at-risk");
+
     private record MemberRow(JobSnapshot.Member member, Optional<ProcessSnapshot> figures, boolean isAway) {}
 
     private final ZoneId zone;
@@ -53,6 +58,8 @@ public final class JobPage extends ModalLayer {
     private final Label title = Controls.label("chooser-title");
     private final Label state = Controls.label("job-state");
     private final Label facts = Controls.paragraph("job-facts", "caption");
+    private final Label protection = Controls.paragraph("job-protection", "caption");
+    private final Label restarts = Controls.paragraph("job-restarts", "screen-warning");
     private final Label obstacle = Controls.paragraph("job-obstacle", "screen-warning");
     private final Label warnings = Controls.paragraph("job-warnings", "screen-warning");
     private final Label noMoves = Controls.label("placeholder-text");
@@ -131,7 +138,7 @@ public final class JobPage extends ModalLayer {
 
         state.setId("job-state");
         title.setMinWidth(USE_PREF_SIZE);
-        Controls.collapseWhenHidden(obstacle, warnings, newHome);
+        Controls.collapseWhenHidden(protection, restarts, obstacle, warnings, newHome);
         page.setId("job-page");
         page.getStyleClass().add("job-page");
         page.setMaxWidth(WIDTH);
@@ -142,6 +149,8 @@ public final class JobPage extends ModalLayer {
                 .addAll(
                         Controls.row(title, Controls.space(), state),
                         facts,
+                        protection,
+                        restarts,
                         obstacle,
                         warnings,
                         parts,
@@ -220,6 +229,7 @@ public final class JobPage extends ModalLayer {
                                                 .map(JobSnapshot.Image::bytes)
                                                 .orElse(job.total().residentBytes()))),
                         PlainText.of(report.command())));
+        showProtection(report.checkpoints(), cluster.snapshot().takenAt());
         obstacle.setText((job.isStored() ? "Note: " : "Cannot get a new home: ") + NodeWords.of(report.obstacle()));
         obstacle.setVisible(!report.obstacle().isEmpty() && !job.hasEnded());
         warnings.setText("A move may change its result: " + String.join("; ", NodeWords.condensed(report.warnings())));
@@ -233,6 +243,14 @@ public final class JobPage extends ModalLayer {
         showMembers(job, cluster.snapshot());
         log.refreshIfDue();
         showMoves();
+    }
+
+    private void showProtection(Optional<JobSnapshot.Checkpoints> checkpoints, Instant now) {
+        protection.setVisible(checkpoints.isPresent());
+        protection.setText(
+                checkpoints.map(known -> ProtectionText.of(known, now)).orElse(""));
+        protection.pseudoClassStateChanged(
+                AT_RISK, checkpoints.filter(ProtectionText::needsAttention).isPresent());
     }
 
     private void showMembers(JobEntry job, ClusterSnapshot snapshot) {
@@ -252,6 +270,9 @@ public final class JobPage extends ModalLayer {
 
     private void showMoves() {
         shown.ifPresent(job -> {
+            restarts.setText(ProtectionText.restarts(
+                    log.events().stream().filter(this::isOfWholeJob).toList(), zone));
+            restarts.setVisible(!restarts.getText().isEmpty());
             noMoves.setText(
                     log.isLoaded()
                             ? "No moves in the last 24 hours."

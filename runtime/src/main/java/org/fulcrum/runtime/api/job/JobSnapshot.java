@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param slurmId empty if the job is no job of Slurm
  * @param waiting empty unless the job waits for Slurm while it has processes
  * @param parts empty unless this is one of several parts of a job; empty from a node that reports no parts
+ * @param checkpoints empty unless the job runs and its user has asked for protection
  */
 public record JobSnapshot(
         JobKey key,
@@ -34,7 +35,17 @@ public record JobSnapshot(
         Optional<Image> image,
         String slurmId,
         Optional<JobWait> waiting,
-        Optional<Parts> parts) {
+        Optional<Parts> parts,
+        Optional<Checkpoints> checkpoints) {
+
+    /**
+     * The protection of a running job.
+     *
+     * @param intervalMillis the time between two checkpoints; 0 if the protection has failed at the job's start
+     * @param latest the time of the last usable checkpoint; empty if the job would not survive a crash now
+     * @param problem why there is no checkpoint, or only an old one; may be empty
+     */
+    public record Checkpoints(long intervalMillis, Optional<Instant> latest, String problem) {}
 
     /**
      * The parts of a job with a job network, as one part knows them.
@@ -76,6 +87,61 @@ public record JobSnapshot(
         slurmId = Objects.requireNonNullElse(slurmId, "");
         waiting = Objects.requireNonNullElse(waiting, Optional.empty());
         parts = Objects.requireNonNullElse(parts, Optional.empty());
+        checkpoints = Objects.requireNonNullElse(checkpoints, Optional.empty());
+    }
+
+    /** Creates a job without protection. */
+    public JobSnapshot(
+            JobKey key,
+            String name,
+            String state,
+            String user,
+            String command,
+            List<Member> members,
+            Instant started,
+            Optional<End> end,
+            String obstacle,
+            List<String> warnings,
+            Optional<Image> image,
+            String slurmId,
+            Optional<JobWait> waiting,
+            Optional<Parts> parts) {
+        this(
+                key,
+                name,
+                state,
+                user,
+                command,
+                members,
+                started,
+                end,
+                obstacle,
+                warnings,
+                image,
+                slurmId,
+                waiting,
+                parts,
+                Optional.empty());
+    }
+
+    /** Returns this job with a protection. */
+    public JobSnapshot with(Checkpoints protection) {
+        return new JobSnapshot(
+                key,
+                name,
+                state,
+                user,
+                command,
+                members,
+                started,
+                end,
+                obstacle,
+                warnings,
+                image,
+                slurmId,
+                waiting,
+                parts,
+                Optional.of(protection));
     }
 
     /** Creates a job without parts. */

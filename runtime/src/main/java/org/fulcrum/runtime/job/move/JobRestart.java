@@ -95,18 +95,27 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options, observer)) {
             List<String> conflicts = rollback.undo(
                     files.logs().stream().filter(number -> number >= firstLog).toList());
-            Reason restart = Obstacle.RESTART.warning("the job has died on " + label.node()
-                    + ", and continues from its checkpoint of "
-                    + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS)
-                    + "; it repeats at most "
-                    + Math.ceilDiv(Math.max(0, crash.leaseEndMillis() - label.storedMillis()), 1_000) + " s of work"
-                    + (rollback.keepRemoved(kept) ? ", whose files stay in " + kept + " for 7 days" : ""));
-            return conflicts.isEmpty()
-                    ? List.of(restart)
-                    : List.of(
-                            restart,
-                            Obstacle.CHANGED_FILE.warning(
-                                    "the rollback is incomplete: " + JobFindings.some(conflicts)));
+            List<Reason> warnings = new ArrayList<>(
+                    List.of(Obstacle.RESTART.warning("the job has died on " + label.node() + ", and repeats about "
+                            + Math.ceilDiv(lostMillis(files, crash), 1_000) + " s of work from its checkpoint of "
+                            + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS))));
+            if (rollback.keepRemoved(kept)) {
+                warnings.add(Obstacle.RESTART.warning("the files of that work stay in " + kept + " for 7 days"));
+            }
+            if (!conflicts.isEmpty()) {
+                warnings.add(
+                        Obstacle.CHANGED_FILE.warning("the rollback is incomplete: " + JobFindings.some(conflicts)));
+            }
+            return warnings;
         }
+    }
+
+    /** Returns the time from the checkpoint, or from a later resume, to the last renewal of the lease. */
+    private long lostMillis(CheckpointFiles files, CheckpointFiles.Crash crash) {
+        StoredJob.Checkpoint checkpoint = label.checkpoint().getFirst();
+        boolean isOfResume = checkpoint.firstLog()
+                == CheckpointFiles.firstNumberIn(label.job().epoch());
+        long startMillis = isOfResume ? files.labelMillis().orElse(label.storedMillis()) : label.storedMillis();
+        return Math.max(0, crash.leaseEndMillis() - checkpoint.leaseMillis() - startMillis);
     }
 }

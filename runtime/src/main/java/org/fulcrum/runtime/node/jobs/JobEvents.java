@@ -10,6 +10,7 @@ import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.archive.JobEvent;
@@ -118,7 +119,11 @@ public final class JobEvents {
                 node,
                 askedBy.isEmpty() ? node : askedBy,
                 askedBy.isEmpty(),
-                askedBy.isEmpty() ? "has waited for room" : "",
+                result.warnings().stream()
+                        .filter(warning -> warning.code().equals(Obstacle.RESTART.code()))
+                        .findFirst()
+                        .map(restart -> ClusterEvent.RESTART + restart.text())
+                        .orElse(askedBy.isEmpty() ? "has waited for room" : ""),
                 text,
                 warnings));
     }

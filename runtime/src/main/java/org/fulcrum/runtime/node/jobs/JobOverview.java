@@ -18,6 +18,7 @@ import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.move.process.ProcessStatus;
@@ -126,7 +127,27 @@ final class JobOverview {
                         .entry(row.id())
                         .filter(JobEntry::isRunning)
                         .flatMap(entry -> transports.apply(entry.job()).waitOf(entry.job())),
-                parts(row));
+                parts(row),
+                checkpoints(row));
+    }
+
+    /** The detail of the row has the problem in the words that the reader may see. */
+    private Optional<JobSnapshot.Checkpoints> checkpoints(JobRow row) {
+        return listing.registry()
+                .entry(row.id())
+                .filter(entry -> entry.isRunning() && row.stored() == null)
+                .map(JobEntry::job)
+                .flatMap(job -> {
+                    boolean hasProblem = listing.protection().problemOf(job).isPresent();
+                    return Optional.of(new JobSnapshot.Checkpoints(
+                                    job.protection().stream()
+                                            .mapToLong(Protection::intervalMillis)
+                                            .sum(),
+                                    Optional.ofNullable(row.checkpoint())
+                                            .map(checkpoint -> Instant.parse(checkpoint.time())),
+                                    hasProblem ? row.detail() : ""))
+                            .filter(_ -> hasProblem || job.isProtected());
+                });
     }
 
     /** A job with a job network on only one node is shown like any other job. */

@@ -7,10 +7,12 @@ import javafx.scene.control.Label;
 import org.fulcrum.runtime.api.NodeAvailability.State;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.ProtectionText;
 import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.model.MapModel;
@@ -25,8 +27,11 @@ public final class JobChip extends Chip {
     private static final PseudoClass PART = PseudoClass.getPseudoClass("part");
     private static final PseudoClass SIBLING = PseudoClass.getPseudoClass("sibling");
 
+    private static final PseudoClass AT_RISK = PseudoClass.getPseudoClass("at-risk");
+
     private final String jobId;
     private final FontIcon chevron = new FontIcon(Feather.CHEVRON_RIGHT);
+    private final FontIcon shield = new FontIcon(Feather.SHIELD);
     private final Label count = new Label();
     private String name = "";
     private boolean hasTime;
@@ -45,8 +50,9 @@ public final class JobChip extends Chip {
         count.setGraphic(new FontIcon(isStored ? Feather.ARCHIVE : Feather.LAYERS));
         count.getStyleClass().addAll("home-badge", colour);
         count.setMinWidth(USE_PREF_SIZE);
-        layOut(colour, isStored ? new Node[] {count} : new Node[] {count, chevron});
-        Controls.collapseWhenHidden(chevron);
+        layOut(colour, isStored ? new Node[] {count} : new Node[] {count, chevron, shield});
+        shield.getStyleClass().add("protection-icon");
+        Controls.collapseWhenHidden(chevron, shield);
         widthProperty().subscribe(this::fitToWidth);
     }
 
@@ -74,6 +80,10 @@ public final class JobChip extends Chip {
         String wait =
                 job.job().waiting().map(known -> PlainText.of(known.text())).orElse("");
         long bytes = job.isStored() ? job.storedBytes() : job.total().residentBytes();
+        Optional<String> protection = job.job()
+                .checkpoints()
+                .map(known -> ProtectionText.of(known, cluster.snapshot().takenAt()));
+        showShield(job.job().checkpoints());
         name = job.isStored() ? job.name() : job.nameWithPart();
         State state = State.of(model, job, showsMemory || job.isStored());
         count.setText(job.isStored() ? "" : Formats.count(job.job().members().size()));
@@ -89,7 +99,8 @@ public final class JobChip extends Chip {
                         "job " + job.name() + " of " + user + ", " + job.wholeId()
                                 + (job.hasParts() ? "\n" + job.describeParts() : ""),
                         "command: " + PlainText.of(job.job().command()),
-                        place + ", " + Formats.bytes(bytes) + time + (wait.isEmpty() ? "" : "\n" + wait),
+                        place + ", " + Formats.bytes(bytes) + time + (wait.isEmpty() ? "" : "\n" + wait)
+                                + protection.map(text -> "\n" + text).orElse(""),
                         job.isStored()
                                 ? "Drag it onto a node to resume it."
                                 : "Click to see its processes. Drag it to give it a new home."));
@@ -103,7 +114,19 @@ public final class JobChip extends Chip {
                 .filter(dragged -> dragged.id().equals(jobId))
                 .isPresent());
         setAccessibleText("job " + name + " of " + user + ", " + place + time + (wait.isEmpty() ? "" : ", " + wait)
-                + (state.obstacle().isEmpty() ? "" : ", cannot move"));
+                + (state.obstacle().isEmpty() ? "" : ", cannot move")
+                + job.job()
+                        .checkpoints()
+                        .map(known -> known.latest().isPresent() ? ", protected" : ", no usable checkpoint")
+                        .orElse(""));
+    }
+
+    private void showShield(Optional<JobSnapshot.Checkpoints> checkpoints) {
+        shield.setVisible(checkpoints.isPresent());
+        shield.setIconCode(
+                checkpoints.flatMap(JobSnapshot.Checkpoints::latest).isPresent() ? Feather.SHIELD : Feather.SHIELD_OFF);
+        shield.pseudoClassStateChanged(
+                AT_RISK, checkpoints.filter(ProtectionText::needsAttention).isPresent());
     }
 
     /** Returns the id of the job. */
