@@ -74,7 +74,8 @@ void tracer_use_rights(bool uses)
 	struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
 	struct __user_cap_data_struct sets[2] = {{uses ? 1U << CAP_SYS_PTRACE : 0, 1U << CAP_SYS_PTRACE, 0}};
 
-	if (syscall(SYS_capset, &header, sets) != 0)
+	/* The capabilities are a part of root's own rights. Without them, the files of its processes are hidden. */
+	if (geteuid() != 0 && syscall(SYS_capset, &header, sets) != 0)
 		_exit(EX_NOPERM);
 }
 
