@@ -22,7 +22,8 @@ public final class ProtectionText {
         String interval = checkpoints.intervalMillis() == 0
                 ? ""
                 : "Checkpoints every "
-                        + Formats.millis(checkpoints.intervalMillis()).replaceFirst(" 0 \\w+$|\\.0(?= s)", "") + ". ";
+                        + Formats.millis((double) checkpoints.intervalMillis()).replaceFirst(" 0 \\w+$|\\.0(?= s)", "")
+                        + ". ";
         String problem = NodeWords.of(checkpoints.problem().replaceFirst("^it is unprotected: ", ""));
         return interval
                 + checkpoints
