@@ -114,11 +114,10 @@ final class ProtectedChaos {
                     .flatMap(job -> job.node().stream())
                     .filter(node -> !disturbed.contains(node))
                     .toList();
-            if (homes.isEmpty()) {
-                resumeExhaustedJobs();
-            } else if (disturbed.size() < MAX_CONCURRENT_OUTAGES) {
+            if (!homes.isEmpty() && disturbed.size() < MAX_CONCURRENT_OUTAGES) {
                 return homes.get(polls.nextInt(homes.size()));
             }
+            resumeExhaustedJobs();
         }
         throw new IllegalStateException("no job runs: " + listing());
     }
