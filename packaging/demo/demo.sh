@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Starts three nodes on this machine, real programs on the first node, and a console. Moves one program, reboots two
-# nodes below a job, and switches off the node with the mpirun of an MPI job. Then the cluster runs until Ctrl-C or
-# until the terminal is closed.
+# nodes below a job, switches off the node with the mpirun of an MPI job, and cuts the power below a protected job. Then
+# the cluster runs until Ctrl-C or until the terminal is closed.
 set -euo pipefail
 
 repository=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
@@ -18,8 +18,8 @@ usage() {
 usage: ./fulcrum demo [--once]
 
 Starts three nodes on this machine and several programs on the first node. Opens the console and moves one program.
-Then reboots two nodes, one after the other, while a job runs on them. Finally, an MPI job outlives the node
-with its mpirun.
+Then reboots two nodes, one after the other, while a job runs on them. An MPI job outlives the node with its
+mpirun. Finally, a protected job survives a cut in power without any warning.
 Ctrl-C ends the demo and removes the nodes.
 
   --once   end when the picture of the console is stored
@@ -194,6 +194,36 @@ switch_off_the_node_of_mpirun() {
   on n1 fulcrum undrain n2
 }
 
+# Each step appends to one file, and replaces another one. A step that ran twice would show in both.
+start_protected_job() {
+  sum_directory=$job_directory/sum
+  mkdir "$sum_directory"
+  cat >"$sum_directory/sum.sh" <<'END'
+echo 0 >sum
+for step in $(seq 12); do
+  echo $(($(cat sum) + step)) >next && mv next sum
+  echo "step $step on $(hostname): the sum is $(cat sum)"
+  sleep 0.5
+done
+END
+  on n3 env -C "$sum_directory" bash -c 'for fd in {3..254}; do exec {fd}>&-; done
+    exec fulcrum run --name sum --protect 2s -- sh sum.sh >sum.txt 2>&1' >/dev/null 2>&1 &
+  disown
+  until_deadline 60 grep -q '^step 7 ' "$sum_directory/sum.txt" || die "the protected job did not start: $(cat "$sum_directory/sum.txt")"
+}
+
+cut_the_power_below_a_job() {
+  say 'on n3: a script that adds up numbers in a file:  fulcrum run --protect 2s -- sh sum.sh'
+  start_protected_job
+  "$lab" off n3
+  say "n3 has lost its power without a warning, after $(tail -n 1 "$sum_directory/sum.txt")"
+  until_deadline 90 grep -q '^step 12 ' "$sum_directory/sum.txt" || die 'the protected job has not restarted'
+  say 'the job has restarted from its checkpoint, and its files are as if it had run once:'
+  cat "$sum_directory/sum.txt"
+  [ "$(cat "$sum_directory/sum") $(wc -l <"$sum_directory/sum.txt")" = '78 12' ] || die 'the files of the protected job are wrong'
+  "$lab" on n3
+}
+
 # A node with a limit has its own control groups. Without them, it shows the memory and the pressure of the machine.
 start_nodes() {
   local limit=()
@@ -240,6 +270,7 @@ main() {
   fi
   reboot_two_nodes
   switch_off_the_node_of_mpirun
+  cut_the_power_below_a_job
   on n1 fulcrum ps
   [ "${1:-}" != --once ] || exit 0
   say "the cluster runs until Ctrl-C. In another terminal, try for example:

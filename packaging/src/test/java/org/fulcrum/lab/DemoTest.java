@@ -2,6 +2,7 @@ package org.fulcrum.lab;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Ends the demo in the way in which users often end it. */
+/** Runs the demo to its end, and ends it in the way in which users often end it. */
 @SecondTier
 @Tag("lab")
 @Tag("packaging.demo")
@@ -50,6 +51,16 @@ class DemoTest {
         Waits.until(
                 "the demo's processes end", END_TIMEOUT, () -> demoProcesses().isEmpty(), DemoTest::demoProcesses);
         assertFalse(Files.exists(Path.of("/var/lib/fulcrum-lab", LAB)), "the lab is still there");
+    }
+
+    @Test
+    void wholeDemoSucceedsAndItsProtectedJobEndsOnAnotherNode() throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                Checkout.own().resolve("packaging/demo/demo.sh").toString(), "--once");
+        builder.environment().put("FULCRUM_LAB", LAB);
+        builder.environment().put("FULCRUM_JAVA_HOME", System.getProperty("java.home"));
+        String output = Lab.awaitResult(builder.start(), Duration.ofMinutes(8)).requireSuccess();
+        assertTrue(output.matches("(?s).*step 1 on n3: .*step 12 on n[12]: the sum is 78\n.*"), output);
     }
 
     /** Returns all processes of this machine whose environment contains the lab's name. */
