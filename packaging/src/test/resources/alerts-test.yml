@@ -9,6 +9,8 @@ tests:
       - {series: 'fulcrum_programs{job="fulcrum",instance="good",state="lost"}', values: '0+0x60'}
       - {series: 'fulcrum_jobs_in_doubt{job="fulcrum",instance="bad"}', values: '1+0x60'}
       - {series: 'fulcrum_jobs_in_doubt{job="fulcrum",instance="good"}', values: '0+0x48 1 1 0+0x9'}
+      - {series: 'fulcrum_jobs_protected_overdue{job="fulcrum",instance="bad"}', values: '1+0x60'}
+      - {series: 'fulcrum_jobs_protected_overdue{job="fulcrum",instance="good"}', values: '0+0x60'}
       - {series: 'fulcrum_jobs_lost_total{job="fulcrum",instance="bad"}', values: '0+0x44 1+0x15'}
       - {series: 'fulcrum_jobs_lost_total{job="fulcrum",instance="good"}', values: '3+0x60'}
       - {series: 'fulcrum_start_time_seconds{job="fulcrum",instance="good"}', values: '0+0x60'}
@@ -39,7 +41,7 @@ tests:
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertstate="firing"})
         eval_time: 50m
-        exp_samples: [{labels: '{instance="bad"}', value: 13}]
+        exp_samples: [{labels: '{instance="bad"}', value: 14}]
   - name: a loss that the node has found at its start fires for 15 minutes
     interval: 1m
     input_series:

@@ -1,10 +1,15 @@
 package org.fulcrum.lab.job;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
@@ -12,13 +17,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Moves a job between two clients of NFS. Each client is a virtual machine with Debian's kernel. */
+/** Moves and restarts jobs between two clients of NFS. Each client is a virtual machine with Debian's kernel. */
 @SecondTier
 @Tag("lab")
 @Tag("runtime.job")
 @Tag("runtime.move")
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JobsOnNfsTest {
+    private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(4);
+
     /**
      * Fills the kernel's tables as rpc.mountd would, because Debian's package would start a server on this machine. The
      * flags 0x2404 mean fsid, no_subtree_check and root_squash. Root becomes user 65533, because the job runs as
@@ -28,7 +35,7 @@ class JobsOnNfsTest {
             mkdir -m 777 /tmp/export
             mount -t nfsd nfsd /proc/fs/nfsd
             cd /proc/fs/nfsd
-            echo '-3 +4' >versions; echo 10 >nfsv4gracetime; echo 'tcp 2049' >portlist; echo 4 >threads
+            echo '-3 +4' >versions; echo 10 >nfsv4gracetime; echo 20 >nfsv4leasetime; echo 'tcp 2049' >portlist; echo 4 >threads
             cd /proc/net/rpc
             never=2147483647
             for node in n1 n2; do
@@ -44,26 +51,89 @@ class JobsOnNfsTest {
             mount -i -t nfs4 -o vers=4.2,addr=$server,actimeo=600 $server:/ /mnt
             """;
 
+    /**
+     * The job writes the name of its node, and does not flush. Its files of control are on the lab's own file system.
+     */
+    private static final String WRITER = """
+            exec /usr/bin/python3 -c "
+            import os, sys, time
+            def wait(name):
+                while not os.path.exists('$CONTROL/' + name): time.sleep(0.2)
+            data = open('data', 'wb', 0); data.write(b'before ')
+            open('$CONTROL/ready', 'w'); wait('step')
+            data.write(os.uname().nodename.encode())
+            os.pwrite(5, os.uname().nodename.encode(), 0); wait('go')
+            sys.exit(5)" 5<>$CONTROL/writer
+            """;
+
+    /** Starts a lab in which n1 and n2 are virtual machines. Their emulated processors need a longer lease. */
+    private static Lab up() {
+        List<String> words = new ArrayList<>();
+        for (String node : List.of("n1", "n2")) {
+            words.addAll(List.of("--vm", node));
+            Stream.of("warm.up=no", "speed=1", "checkpoint.lease=30", SharedFilesJob.STORE)
+                    .forEach(line -> words.addAll(List.of("--config", node + ": " + line)));
+        }
+        return Lab.upWithArguments("t-job-nfs", words.toArray(String[]::new));
+    }
+
+    /** A further link to the job's first file shows that the dirty pages do arrive. */
+    @Test
+    void dirtyPagesOfANodeThatReturnsDoNotReachTheRestartedJob() throws IOException {
+        try (Lab lab = up()) {
+            String client = CLIENT.replace("n1", "n2");
+            run(lab, "n2", SERVER + "mkdir -m 1777 /tmp/export/store\n" + client);
+            run(lab, "n1", client);
+            lab.fulcrum("n3", "cordon", "n3").requireSuccess();
+            String call = "export CONTROL=$PWD; mkdir /mnt/job; cp job.sh /mnt/job; cd /mnt/job; exec $JOB >out 2>&1";
+            try (ScriptJob job =
+                    new ScriptJob(lab, "here --protect 1h --protect-except " + lab.stateDirectory(), call, WRITER)) {
+                lab.exec("n1", "fulcrum", "checkpoint", job.id()).requireSuccess();
+                lab.exec("n2", "ln", "/tmp/export/job/data", "/tmp/export/first")
+                        .requireSuccess();
+                setLink(lab, "down");
+                Files.writeString(job.file("step"), "");
+                awaitWriter(job, "n1");
+                awaitWriter(job, "n2");
+                job.resume();
+                assertEquals(5, lab.exec("n2", "fulcrum", "wait", job.id()).status());
+                assertEquals("before ", onServer(lab, "first"));
+
+                setLink(lab, "up");
+                Waits.until(
+                        "n1 flushes its pages",
+                        RESTART_TIMEOUT,
+                        () -> onServer(lab, "first").equals("before n1"),
+                        () -> onServer(lab, "first"));
+                assertEquals("before n2", onServer(lab, "job/data") + onServer(lab, "job/out"));
+                assertEquals(
+                        1, lab.exec("n1", "pgrep", "--uid", "nobody", "python3").status());
+            }
+        }
+    }
+
+    private static void awaitWriter(ScriptJob job, String node) {
+        Waits.until(
+                "the job writes on " + node,
+                RESTART_TIMEOUT,
+                () -> job.text("writer").equals(node),
+                () -> job.text("writer"));
+    }
+
+    private static String onServer(Lab lab, String file) {
+        return lab.exec("n2", "cat", "/tmp/export/" + file).requireSuccess();
+    }
+
+    /** Changes the link of n1 at the bridge, because commands reach a virtual machine only through that link. */
+    private static void setLink(Lab lab, String state) throws IOException {
+        String bridge = Files.readString(lab.stateDirectory().resolve("bridge")).split(" ")[0];
+        lab.script("desk", "--", "nsenter", "--target", bridge, "--net", "ip", "link", "set", "to-n1", state)
+                .requireSuccess();
+    }
+
     @Test
     void jobReadsWhatItHasWrittenOnTheOtherNode() throws IOException {
-        try (Lab lab = Lab.upWithArguments(
-                "t-job-nfs",
-                "--vm",
-                "n1",
-                "--vm",
-                "n2",
-                "--config",
-                "n1: warm.up=no",
-                "--config",
-                "n2: warm.up=no",
-                "--config",
-                "n1: speed=1",
-                "--config",
-                "n2: speed=1",
-                "--config",
-                "n1: " + SharedFilesJob.STORE,
-                "--config",
-                "n2: " + SharedFilesJob.STORE)) {
+        try (Lab lab = up()) {
             run(lab, "n1", SERVER + CLIENT);
             run(lab, "n2", CLIENT);
             SharedFilesJob.assertRightResults(lab, 3);

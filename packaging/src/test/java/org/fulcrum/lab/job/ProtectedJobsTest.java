@@ -8,8 +8,13 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
@@ -25,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets the nodes, runtimes, keepers and guards of protected jobs fail. Each job must count every step once. */
 @ToleratesLoad
@@ -39,7 +45,7 @@ class ProtectedJobsTest {
     private static final String SCRIPT =
             "echo 0 >sum; touch ready; for i in 1 2; do until [ -e go$i ]; do sleep 0.05; done; echo $(($(<sum) + i)) >next; mv next sum; mkdir step$i; echo $i; done; until [ -e go ]; do sleep 0.05; done; hostname >>ends; exit 5";
 
-    private final Lab lab = Lab.up(NAME, 3);
+    private final Lab lab = Lab.up(NAME, 3, Map.of(), List.of("n1: metrics.port=7803"));
     private final Path store = lab.stateDirectory().resolve("checkpoints").resolve(NAME);
 
     @AfterAll
@@ -49,7 +55,11 @@ class ProtectedJobsTest {
 
     /** Returns a job that has made its first step before its checkpoint, and its second one after it. */
     private ScriptJob start() throws IOException {
-        ScriptJob job = new ScriptJob(lab, "here --protect 1h", "exec $JOB >out 2>&1", SCRIPT);
+        return start("", SCRIPT);
+    }
+
+    private ScriptJob start(String options, String script) throws IOException {
+        ScriptJob job = new ScriptJob(lab, "here --protect 1h" + options, "exec $JOB >out 2>&1", script);
         step(job, 1);
         job.order("checkpoint").requireSuccess();
         step(job, 2);
@@ -210,5 +220,137 @@ class ProtectedJobsTest {
             awaitProtected(job, 3);
             assertRanOnce(job);
         }
+    }
+
+    @SecondTier
+    @Test
+    void rollbackLeavesAnExceptedLogAloneAndKeepsWhatItRemoves() throws IOException {
+        try (ScriptJob job = start(
+                " --protect-except common", "exec 5>>common; " + SCRIPT.replace("echo $i;", "echo $i >&5; echo $i;"))) {
+            Files.writeString(job.file("common"), "other\n", StandardOpenOption.APPEND);
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            assertRanOnce(job);
+            assertEquals("1\n2\nother\n2", job.text("common"));
+            assertEquals(
+                    "3",
+                    lab.exec("n1", "sh", "-c", "cat $0/rolled-back-$1-*/*-sum", store.toString(), job.id())
+                            .text()
+                            .strip());
+        }
+    }
+
+    private static String inContainer(String directory) {
+        return "bwrap --ro-bind / / --dev /dev --tmpfs /tmp --unshare-pid --proc /proc --bind $PWD " + directory
+                + " --chdir " + directory + " bash -c 'touch /tmp/own; " + SCRIPT + "'; exit $?";
+    }
+
+    @SecondTier
+    @Test
+    void filesOfAContainerAreRolledBack() throws IOException {
+        try (ScriptJob job = start("", inContainer("$PWD"))) {
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            assertRanOnce(job);
+        }
+    }
+
+    /** The undo log leaves out the job's own /tmp. */
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"/mnt", "/tmp/work"})
+    void containerWithOtherPathsReportsThatItIsUnprotected(String directory) throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "exec $JOB >out 2>&1", inContainer(directory))) {
+            step(job, 1);
+            step(job, 2);
+            assertTrue(
+                    row(job).get("checkpoint").isJsonNull()
+                            && row(job).get("detail").getAsString().contains("outside of its container"),
+                    () -> row(job).toString());
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @Test
+    void jobWaitsForItsUserAfterThreeRestartsFromOneCheckpoint() throws IOException {
+        try (ScriptJob job = start()) {
+            for (int restart = 1; restart <= 3; restart++) {
+                signal(job, "KILL", "fulcrum-keeper");
+                awaitProtected(job, 2 + restart);
+            }
+            signal(job, "KILL", "fulcrum-keeper");
+            job.awaitState("stored");
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(6)); // three listings of the checkpoint directory
+            assertTrue(
+                    row(job).get("detail").getAsString().contains("has restarted 3 times"), () -> row(job).toString());
+            job.order("resume").requireSuccess();
+            assertRanOnce(job);
+        }
+    }
+
+    /** A stopped runtime stands for a node that is cut off, and returns when the job runs elsewhere. */
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"kill", "stop"})
+    void anotherNodeRestartsTheJobIfTheFirstOneFailsAfterTheRollback(String fault) throws IOException {
+        try (ScriptJob job = start()) {
+            NodeRuntime runtime = new NodeRuntime(lab, "n2");
+            runtime.setFaultPoint(JobFaultPoint.JOB_ROLLED_BACK.name(), fault);
+            List.of("n1", "n3")
+                    .forEach(node -> lab.fulcrum("n3", "cordon", node).requireSuccess());
+            signal(job, "KILL", "fulcrum-keeper");
+            Waits.until(
+                    "n2 has rolled the files back",
+                    ScriptJob.TIMEOUT,
+                    () -> !Files.exists(runtime.faultFile(JobFaultPoint.JOB_ROLLED_BACK.name())));
+            assertEquals(List.of("1", "1"), List.of(job.text("out"), job.text("sum")));
+            List.of("n1", "n3")
+                    .forEach(node -> lab.fulcrum("n3", "undrain", node).requireSuccess());
+            awaitProtected(job, 3);
+            if (fault.equals("kill")) {
+                runtime.restartAfterEnd(SharedLab.NODES);
+            } else {
+                runtime.resume();
+                Waits.until(
+                        "n2 gives up",
+                        ScriptJob.TIMEOUT,
+                        () -> NodeRuntime.logLines(lab, "n2").stream()
+                                .anyMatch(line -> line.contains(job.id()) && line.contains("another node has taken")));
+                runtime.awaitConnected("n1", "n3");
+            }
+            assertRanOnce(job);
+        }
+    }
+
+    /** The file is too large for an undo log. alerts-test.yml tests the rule for this metric. */
+    @SecondTier
+    @Test
+    void metricCountsAJobWithoutACheckpointForThreeIntervals() throws IOException {
+        String script =
+                "truncate -s 2G large; exec 5<>large; touch ready; until [ -e close ]; do sleep 0.05; done; exec 5>&-; "
+                        + ScriptJob.PAUSE;
+        try (ScriptJob job = new ScriptJob(lab, "here --protect 2s", "exec $JOB >out 2>&1", script)) {
+            awaitOverdueJobs(1);
+            assertTrue(row(job).get("checkpoint").isJsonNull());
+            Files.writeString(job.file("close"), "");
+            awaitOverdueJobs(0);
+            assertEquals(0, job.finish().status());
+        }
+    }
+
+    private void awaitOverdueJobs(int count) {
+        Supplier<Object> line = () -> lab.exec(
+                        "n1",
+                        "bash",
+                        "-c",
+                        "exec 3<>/dev/tcp/n1/7803; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3; grep ^fulcrum_jobs_protected_overdue <&3")
+                .text()
+                .strip();
+        Waits.until(
+                count + " overdue jobs",
+                ScriptJob.TIMEOUT,
+                () -> line.get().toString().matches(".* " + count + "(\\.0)?"),
+                line);
     }
 }
