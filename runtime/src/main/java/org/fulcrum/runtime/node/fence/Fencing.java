@@ -47,11 +47,23 @@ public final class Fencing {
     private final JobMoves moves;
     private final NodeArchive archive;
     private final NodeAccess access;
-    private final Map<String, Attempt> attempts = new HashMap<>();
+    private final Map<String, Run> runs = new HashMap<>();
+    private final Map<String, Retry> retries = new HashMap<>();
     private final Map<String, String> reportedCauses = new HashMap<>();
 
-    /** One run of the command. The future has the time of its end. */
-    private record Attempt(CompletableFuture<Long> endNanos, Duration pause) {}
+    /** The copies whose nodes were switched off, until their directories have that proof. */
+    private final Set<Copy> switchedOff = new HashSet<>();
+
+    private record Copy(String directory, long epoch) {
+        static Copy of(ListedCheckpoint checkpoint) {
+            return new Copy(checkpoint.entry().name(), checkpoint.label().job().epoch());
+        }
+    }
+
+    /** One run of the command. Its copies were listed before it began, so they have run before it or never. */
+    private record Run(List<Copy> copies, CompletableFuture<Boolean> success) {}
+
+    private record Retry(long dueNanos, Duration pause) {}
 
     /** Prepares the work. The rules may change at any time. */
     public Fencing(
@@ -75,47 +87,75 @@ public final class Fencing {
      */
     public Set<String> tend(List<ListedCheckpoint> checkpoints, Runnable onEnd) {
         NodeConfig.FenceRules present = rules.get();
-        Set<String> suspects = checkpoints.stream()
-                .filter(checkpoint -> !present.command().isEmpty() && checkpoint.lacksProof())
-                .map(checkpoint -> checkpoint.label().node())
-                .collect(Collectors.toSet());
-        attempts.entrySet()
-                .removeIf(attempt -> !suspects.contains(attempt.getKey())
-                        && attempt.getValue().endNanos.isDone());
+        collectResults();
+        switchedOff.retainAll(checkpoints.stream().map(Copy::of).collect(Collectors.toSet()));
+        Set<String> suspects = new HashSet<>();
+        for (ListedCheckpoint checkpoint : checkpoints) {
+            if (checkpoint.lacksProof() && switchedOff.remove(Copy.of(checkpoint))) {
+                storeProof(checkpoint);
+            } else if (checkpoint.lacksProof() && !present.command().isEmpty()) {
+                suspects.add(checkpoint.label().node());
+            }
+        }
+        retries.keySet().retainAll(suspects);
         reportedCauses.keySet().retainAll(suspects);
-        Set<String> undecided = new HashSet<>();
+        Set<String> undecided = new HashSet<>(runs.keySet());
         for (String node : suspects) {
-            if (mustWaitFor(node, checkpoints, present, onEnd)) {
+            if (!runs.containsKey(node) && isDue(node) && decide(node, checkpoints, present, onEnd)) {
                 undecided.add(node);
             }
         }
         return undecided;
     }
 
-    private boolean mustWaitFor(
+    private void collectResults() {
+        Map.copyOf(runs).forEach((node, run) -> {
+            if (run.success.isDone()) {
+                runs.remove(node);
+                Retry last = retries.get(node);
+                Duration pause =
+                        last == null ? MIN_PAUSE : Collections.min(List.of(last.pause.multipliedBy(2), MAX_PAUSE));
+                retries.put(node, new Retry(System.nanoTime() + pause.toNanos(), pause));
+                switchedOff.addAll(run.success.join() ? run.copies : List.of());
+            }
+        });
+    }
+
+    private boolean isDue(String node) {
+        Retry retry = retries.get(node);
+        return retry == null || System.nanoTime() - retry.dueNanos >= 0;
+    }
+
+    /** The time of the directory stands for the last renewal. So the proof waits until the lease has ended. */
+    private void storeProof(ListedCheckpoint checkpoint) {
+        try {
+            moves.checkpoints().noteNodeOff(checkpoint.entry());
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "cannot note for job {} that {} is off: {}",
+                    checkpoint.entry().jobId(),
+                    checkpoint.label().node(),
+                    Failures.describe(e));
+        }
+    }
+
+    /** Returns whether the node's jobs must wait. */
+    private boolean decide(
             String node, List<ListedCheckpoint> checkpoints, NodeConfig.FenceRules present, Runnable onEnd) {
-        Attempt last = attempts.get(node);
-        if (last != null && !last.endNanos.isDone()) {
-            return true;
-        }
-        if (last != null && System.nanoTime() - last.endNanos.join() < last.pause.toNanos()) {
-            return false;
-        }
-        List<ListedCheckpoint> ofNode = checkpoints.stream()
-                .filter(checkpoint -> checkpoint.label().node().equals(node))
-                .toList();
         FenceVerdict verdict = site.get().verdictOn(node, checkpoints, present.sparesUnprotected());
         switch (verdict.kind()) {
             case FENCE -> {
-                Attempt next = new Attempt(
-                        new CompletableFuture<>(),
-                        last == null ? MIN_PAUSE : Collections.min(List.of(last.pause.multipliedBy(2), MAX_PAUSE)));
-                attempts.put(node, next);
+                List<ListedCheckpoint> ofNode = checkpoints.stream()
+                        .filter(checkpoint -> checkpoint.label().node().equals(node))
+                        .toList();
+                Run run = new Run(ofNode.stream().map(Copy::of).toList(), new CompletableFuture<>());
+                runs.put(node, run);
                 Thread.ofPlatform().daemon().name("fence " + node).start(() -> {
                     try {
-                        fence(node, ofNode, present);
+                        run.success.complete(fence(node, ofNode, present));
                     } finally {
-                        next.endNanos.complete(System.nanoTime());
+                        run.success.complete(false);
                         onEnd.run();
                     }
                 });
@@ -132,10 +172,7 @@ public final class Fencing {
         return verdict.kind() == FenceVerdict.Kind.FENCE || verdict.kind() == FenceVerdict.Kind.WAIT;
     }
 
-    /**
-     * The checkpoints were listed before the command began. So the copies of their epochs have run before it, or never.
-     */
-    private void fence(String node, List<ListedCheckpoint> ofNode, NodeConfig.FenceRules present) {
+    private boolean fence(String node, List<ListedCheckpoint> ofNode, NodeConfig.FenceRules present) {
         Caller runtime = Caller.runtimeOf(access.people().self().name());
         Operation operation = Operation.on(
                 Action.FENCE,
@@ -152,22 +189,11 @@ public final class Fencing {
             OperatorException unusedError =
                     access.auditFailure(runtime, operation, new OperatorException("fence-failed", text));
             archive.fenceEnded(node, ClusterEvent.Result.FAILED, text, REASON);
-            return;
+            return false;
         }
         LOG.warn(LogEvent.FENCE_DONE, "fence.command has switched {} off", node);
         access.auditSuccess(runtime, operation);
         archive.fenceEnded(node, ClusterEvent.Result.DONE, "fence.command has switched " + node + " off", REASON);
-        for (ListedCheckpoint checkpoint : ofNode) {
-            try {
-                moves.checkpoints().noteNodeOff(checkpoint.entry());
-            } catch (IOException | RuntimeException e) {
-                LOG.warn(
-                        LogEvent.FILE_ERROR,
-                        "cannot note for job {} that {} is off: {}",
-                        checkpoint.entry().jobId(),
-                        node,
-                        Failures.describe(e));
-            }
-        }
+        return true;
     }
 }
