@@ -235,8 +235,12 @@ public final class Rollback implements AutoCloseable {
         }
     }
 
+    private static String draftOf(String path, long inode) {
+        return FileCalls.parent(path) + "/.fulcrum-rollback-" + Long.toUnsignedString(inode);
+    }
+
     private void replaceByCopy(String source, String path, long inode) throws IOException {
-        String draft = FileCalls.parent(path) + "/.fulcrum-rollback-" + Long.toUnsignedString(inode);
+        String draft = draftOf(path, inode);
         files.copy(source, draft);
         progress.claim(inode, files.status(draft).orElseThrow().inode());
         agent.require("restoring " + path, Nr.RENAME, draft, path);
@@ -287,6 +291,8 @@ public final class Rollback implements AutoCloseable {
         checkWriters(path, file);
         boolean wasInterrupted = progress.isClaimed(file.inode());
         if (options.isHomeOff && !wasInterrupted || !options.isOnFileServer.test(path)) {
+            agent.call(Nr.UNLINK, draftOf(path, recorded)); // of an attempt before the home was off
+
             progress.claim(recorded, file.inode());
         } else if (files.isDatabase(path) || agent.call(Nr.ACCESS, FileCalls.parent(path), W_OK) != 0) {
             conflict(

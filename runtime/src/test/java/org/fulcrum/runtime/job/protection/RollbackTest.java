@@ -78,7 +78,7 @@ class RollbackTest {
                                             Long.MAX_VALUE,
                                             path -> replacesFiles
                                                     && program.agent.call(Nr.ACCESS, FileCalls.parent(path), W_OK) == 0,
-                                            false,
+                                            random.nextInt(4) == 0,
                                             false,
                                             STEP_TIMEOUT),
                                     () -> {
