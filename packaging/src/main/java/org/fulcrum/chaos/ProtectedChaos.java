@@ -152,7 +152,8 @@ final class ProtectedChaos {
                 "all jobs run",
                 () -> {
                     resumeExhaustedJobs();
-                    return jobs.stream().allMatch(job -> job.node().isPresent());
+                    return jobs.stream()
+                            .allMatch(job -> job.node().isPresent() || job.wasLostUnprotected(NODES.getFirst()));
                 },
                 () -> jobs.stream()
                         .filter(job -> job.node().isEmpty())

@@ -75,14 +75,38 @@ final class ProtectedChaosJob {
         return runs ? trace().lastNode() : Optional.empty();
     }
 
+    /**
+     * Returns whether the job has died after a node had reported that it is unprotected. An error of the volume can
+     * cause that.
+     */
+    boolean wasLostUnprotected(String node) {
+        return lab.fulcrum(node, "jobs", "--state", "lost").text().contains(id)
+                && lab.exec(
+                                        node,
+                                        "sh",
+                                        "-c",
+                                        "grep -q \"job $1: it is unprotected\" $0/n*/runtime*.log",
+                                        lab.stateDirectory().toString(),
+                                        id)
+                                .status()
+                        == 0;
+    }
+
     /** Lets the job end, and compares its status, its output and its files with those of an undisturbed run. */
     void finish(String node, Tally tally) throws IOException {
+        tally.countRestarts(trace().copyCount() - 1);
+        if (wasLostUnprotected(node)) {
+            System.err.println("chaos: job " + id + " has died while it was reported as unprotected");
+            trace().overlap()
+                    .ifPresentOrElse(
+                            wrong -> tally.addDivergence(LABEL, "job " + id + ": " + wrong),
+                            () -> tally.countLostWithHost(LABEL));
+            return;
+        }
         Files.createFile(control.resolve("end"));
         Lab.CommandResult end = lab.exec(node, ChaosLab.NODE_TIMEOUT, "fulcrum", "wait", id);
         Lab.CommandResult comparison = lab.exec(node, "bash", "-c", COMPARE, directory, control.toString());
-        CopyTrace trace = trace();
-        tally.countRestarts(trace.copyCount() - 1);
-        trace.overlap()
+        trace().overlap()
                 .or(() -> Optional.of(comparison.errors() + comparison.text())
                         .filter(differences -> !differences.isEmpty()))
                 .or(() -> Optional.of("`fulcrum wait` has received the status " + end.status() + " " + end.errors())
