@@ -29,6 +29,7 @@ import org.fulcrum.runtime.linux.agent.UserAgent;
  */
 public final class SharingProof implements Sharing {
     private static final long FIRST_OFFSET = 1L << 61;
+    private static final String PROBE = ".fulcrum-";
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final UserAgent agent;
@@ -48,6 +49,12 @@ public final class SharingProof implements Sharing {
     public SharingProof(UserAgent agent, Peer peer) {
         this.agent = agent;
         this.peer = peer;
+    }
+
+    /** Returns whether a path has the name of a file that exists only during a proof. A crash can leave such a file. */
+    public static boolean isProbe(String path) {
+        String name = FileCalls.name(path);
+        return name.startsWith(PROBE) && name.substring(PROBE.length()).matches("[0-9a-f]{1,16}");
     }
 
     /** Answers the question of the other node. */
@@ -89,7 +96,7 @@ public final class SharingProof implements Sharing {
                 path,
                 _ -> probe(path, 0) == Level.LOCKS
                         ? Level.LOCKS
-                        : probe(path + "/.fulcrum-" + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL | O_RDWR));
+                        : probe(path + "/" + PROBE + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL | O_RDWR));
     }
 
     private Level probe(String path, int creation) {
