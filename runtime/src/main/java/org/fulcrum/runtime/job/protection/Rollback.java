@@ -15,16 +15,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.examination.SharingProof;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -43,6 +46,7 @@ public final class Rollback implements AutoCloseable {
     private final Options options;
     private final RollbackProgress progress;
     private final SequencedSet<String> conflicts = new LinkedHashSet<>();
+    private final Set<String> tidiedDirectories = new HashSet<>();
 
     /** The file whose content the latest records have changed. */
     private @Nullable Content content;
@@ -130,7 +134,25 @@ public final class Rollback implements AutoCloseable {
                 && files.tryRename(removed, path);
     }
 
+    /** Removes the empty files that the crash of a checkpoint has left in a directory. */
+    private void removeProbes(String directory) throws IOException {
+        if (tidiedDirectories.add(directory)) {
+            deadline.suspend();
+            agent.list(directory).stream()
+                    .filter(SharingProof::isProbe)
+                    .filter(path -> files.status(path)
+                            .filter(file -> agent.owns(file)
+                                    && file.size() == 0
+                                    && TimeUnit.NANOSECONDS.toMillis(file.changedNanos()) <= options.leaseEndMillis)
+                            .isPresent())
+                    .forEach(path -> agent.call(Nr.UNLINK, path));
+            deadline.renew();
+        }
+    }
+
     private void undo(UndoRecord record) throws IOException {
+        removeProbes(FileCalls.parent(record.path()));
+
         // Only the steps on contents can be repeated in any number.
         if (record.kind() != UndoRecord.Kind.BYTES && record.kind() != UndoRecord.Kind.STATUS) {
             closeContent();
@@ -184,6 +206,7 @@ public final class Rollback implements AutoCloseable {
             return true;
         }
         if (file.type() == S_IFDIR) {
+            removeProbes(path);
             boolean isRemoved = agent.call(Nr.RMDIR, path) == 0;
             if (!isRemoved) {
                 conflict(

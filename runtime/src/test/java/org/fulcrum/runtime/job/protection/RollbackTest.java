@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job.protection;
 
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -113,6 +114,10 @@ class RollbackTest {
             program.run("log = open('log', 'a', 1); print('old', file=log)");
             long first = program.checkpoint();
             program.run("print('late', file=log); print('new', file=open('new', 'w'))");
+            program.run("os.mkdir('results')");
+            for (String probe : List.of("/.fulcrum-1f", "/results/.fulcrum-2e")) {
+                program.agent.require("creating a probe", Nr.MKNOD, program.work + probe, S_IFREG | 0600, 0);
+            }
             Files.writeString(program.work.resolve("other"), "of another job");
             program.crash();
             assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}));
