@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.SequencedSet;
 
 /**
- * The reports that all copies of a protected job have appended to one file. Each line has the job, the node, the start
- * of the process, and a number.
+ * The reports that all copies of a protected job have appended to one file. Each line has the job, the node, the copy,
+ * and a number.
  */
 record CopyTrace(List<String> lines) {
 

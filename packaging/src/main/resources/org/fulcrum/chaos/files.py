@@ -7,6 +7,7 @@
 import itertools
 import os
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -20,9 +21,10 @@ STATUS = 7
 def report(trace):
     """Needs neither the shared storage nor the guard, so a copy that has outlived its lease still reports."""
     for number in itertools.count():
-        with open("/proc/self/stat") as stat:
-            start = stat.read().split()[21]
-        os.write(trace, f"{os.environ['FULCRUM_JOB']} {os.uname().nodename} {start} {number}\n".encode())
+        # Each copy has a private /tmp with a new name. The clocks of two copies can be equal.
+        with open("/proc/self/mountinfo") as mounts:
+            copy = re.search(r"/fulcrum-job-[\w-]+-(\w+)/", mounts.read())[1]
+        os.write(trace, f"{os.environ['FULCRUM_JOB']} {os.uname().nodename} {copy} {number}\n".encode())
         time.sleep(PAUSE_SECONDS)
 
 

@@ -60,7 +60,7 @@ class JobsOnNfsTest {
             def wait(name):
                 while not os.path.exists('$CONTROL/' + name): time.sleep(0.2)
             data = open('data', 'wb', 0); data.write(b'before ')
-            open('$CONTROL/ready', 'w'); wait('step')
+            open('$CONTROL/started', 'w'); wait('step')
             data.write(os.uname().nodename.encode())
             os.pwrite(5, os.uname().nodename.encode(), 0); wait('go')
             sys.exit(5)" 5<>$CONTROL/writer
@@ -85,9 +85,15 @@ class JobsOnNfsTest {
             run(lab, "n2", SERVER + "mkdir -m 1777 /tmp/export/store\n" + client);
             run(lab, "n1", client);
             lab.fulcrum("n3", "cordon", "n3").requireSuccess();
-            String call = "export CONTROL=$PWD; mkdir /mnt/job; cp job.sh /mnt/job; cd /mnt/job; exec $JOB >out 2>&1";
+            String call =
+                    "export CONTROL=$PWD; touch ready; mkdir /mnt/job; cp job.sh /mnt/job; cd /mnt/job; exec $JOB >out 2>&1";
             try (ScriptJob job =
                     new ScriptJob(lab, "here --protect 1h --protect-except " + lab.stateDirectory(), call, WRITER)) {
+                Waits.until(
+                        "the job starts",
+                        RESTART_TIMEOUT,
+                        () -> Files.exists(job.file("started")),
+                        () -> onServer(lab, "job/out"));
                 lab.exec("n1", "fulcrum", "checkpoint", job.id()).requireSuccess();
                 lab.exec("n2", "ln", "/tmp/export/job/data", "/tmp/export/first")
                         .requireSuccess();
