@@ -3,7 +3,6 @@ package org.fulcrum.runtime.job.service;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
-import java.io.ObjectInputFilter.Status;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
