@@ -138,7 +138,8 @@ final class JobOverview {
                 .filter(entry -> entry.isRunning() && row.stored() == null)
                 .map(JobEntry::job)
                 .flatMap(job -> {
-                    boolean hasProblem = listing.protection().problemOf(job).isPresent();
+                    boolean hasProblem =
+                            listing.protections().apply(job).problem().isPresent();
                     return Optional.of(new JobSnapshot.Checkpoints(
                                     job.protection().stream()
                                             .mapToLong(Protection::intervalMillis)
