@@ -85,7 +85,7 @@ final class ProtectedChaosJob {
                                         node,
                                         "sh",
                                         "-c",
-                                        "grep -q \"job $1: it is unprotected\" $0/n*/runtime*.log",
+                                        "grep -q \"job $1 runs unprotected\" $0/n*/runtime*.log",
                                         lab.stateDirectory().toString(),
                                         id)
                                 .status()
