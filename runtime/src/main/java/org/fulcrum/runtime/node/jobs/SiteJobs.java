@@ -88,7 +88,11 @@ public record SiteJobs(Membership membership) {
     /** A node knows a job before it takes the job out of the checkpoint directory. So the directory comes first. */
     private JobSurvey surveyOnce(String id, Caller caller) {
         JobSurvey stored = stored(id, caller);
-        JobSurvey living = survey(nodes().stream().map(MemberTable.Row::name).toList(), id, caller);
+        JobSurvey living = survey(
+                nodes().stream().map(MemberTable.Row::name).toList(),
+                id,
+                stored.rows().stream().allMatch(row -> row.stored() == null),
+                caller);
         return new JobSurvey(
                 Stream.concat(living.rows().stream(), stored.rows().stream()).toList(),
                 living.answered(),
@@ -135,11 +139,20 @@ public record SiteJobs(Membership membership) {
                 .furtherParts(first);
     }
 
+    /** Asks only the nodes that have sent news just now, and so does not wait for a node that has died. */
+    JobSurvey surveyPresent(String id, Caller caller) {
+        return survey(presentNodes().toList(), id, caller);
+    }
+
     private JobSurvey survey(List<String> names, String id, Caller caller) {
+        return survey(names, id, false, caller);
+    }
+
+    private JobSurvey survey(List<String> names, String id, boolean isUnknownSoFar, Caller caller) {
         List<JobRow> rows = new ArrayList<>();
         Set<String> answered = new HashSet<>();
         // A silent node may only be busy. It gets the full timeout before a job counts as unknown.
-        boolean isLastSearch = !id.isEmpty() && names.size() > 1;
+        boolean isLastSearch = isUnknownSoFar && !id.isEmpty();
         for (int from = 0; from < names.size(); from += MAX_ASKED_AT_ONCE) {
             Map<String, CompletableFuture<String>> pending = new HashMap<>();
             names.stream()

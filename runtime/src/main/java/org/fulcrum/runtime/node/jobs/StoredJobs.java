@@ -269,8 +269,12 @@ record StoredJobs(
     private MoveResult resumeHere(StoreEntry entry, JobRequest.Resume request, Caller caller) throws OperatorException {
         // The lease does not know a directory that somebody has restored from a copy.
         long epoch = entry.label().map(label -> label.job().epoch()).orElse(Long.MAX_VALUE);
-        if (site.survey(entry.jobId(), Caller.runtimeOf(self)).rows().stream()
-                .anyMatch(row -> lastEpochOnNode(row) > epoch)) {
+        // The last home of a checkpoint is usually dead, and must not delay the restart.
+        JobSurvey homes =
+                entry.label().filter(label -> !label.checkpoint().isEmpty()).isPresent()
+                        ? site.surveyPresent(entry.jobId(), Caller.runtimeOf(self))
+                        : site.survey(entry.jobId(), Caller.runtimeOf(self));
+        if (homes.rows().stream().anyMatch(row -> lastEpochOnNode(row) > epoch)) {
             throw new OperatorException(
                     "not-stored", "job " + entry.jobId() + " has already continued from this image");
         }
