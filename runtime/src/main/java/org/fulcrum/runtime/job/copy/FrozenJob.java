@@ -200,9 +200,16 @@ public final class FrozenJob {
                 .toList();
     }
 
-    /** Waits until the file servers have what the job has written to its open files. Must precede {@link #writeTo}. */
-    public void flush() {
-        sharedFiles().stream().filter(file -> file.has(UsedFile.Use.WRITTEN)).forEach(this::flush);
+    /**
+     * Waits until the file servers have what the job has written to its open files. Must precede {@link #writeTo}.
+     *
+     * @param skipsLocalDisks for a caller that syncs them later; only a server's status of a file depends on the flush
+     */
+    public void flush(boolean skipsLocalDisks) {
+        sharedFiles().stream()
+                .filter(file -> file.has(UsedFile.Use.WRITTEN))
+                .filter(file -> !skipsLocalDisks || FileCalls.isOnNetwork(agent, file.path()))
+                .forEach(this::flush);
     }
 
     /** Uses a new descriptor if possible, so that an error of an earlier write still reaches the job's own fsync. */

@@ -124,7 +124,7 @@ public final class JobPreflight implements AutoCloseable {
         boolean unusedSent = thread.call(
                 TRANSFER_LIMITS,
                 () -> {
-                    frozen.flush();
+                    frozen.flush(target.orElseThrow().leavesJobAtHome());
                     target.orElseThrow().receive(frozen, relays, bytes -> {
                         thread.noteProgress();
                         progress.accept(bytes);

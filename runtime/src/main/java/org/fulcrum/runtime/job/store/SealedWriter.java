@@ -43,6 +43,10 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     private final Deque<CompletableFuture<?>> tasks = new ArrayDeque<>();
 
     private final int bufferCount;
+
+    /** Holds the tasks back until somebody waits for one. */
+    private CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
+
     private final byte[] key = new byte[BlockSeal.KEY_BYTES];
     private final BlockSeal seal;
     private final BlockFile file;
@@ -63,16 +67,24 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     }
 
     /**
-     * Empties the buffers, and creates their pages for this many bytes. So the next writes are as short as possible.
+     * Makes the next writes as short as possible. Empties the buffers, and creates their pages for this many bytes. The
+     * thread then rests until the buffers are full, so that it takes no processor from a pause.
      */
     public synchronized void prepare(long bytes) {
-        start(file::await);
-        awaitTasks(0);
+        drain();
+        gate = new CompletableFuture<>();
+        tasks.add(gate);
         block.clear(position, Math.min(bytes, BlockFile.BLOCK_BYTES - position));
         for (int ahead = 1; ahead < bufferCount && (long) ahead * BlockFile.BLOCK_BYTES < position + bytes; ahead++) {
             NativeMemory next = file.buffer(number + ahead);
             Kernel.call(Nr.MADVISE, next.address(), BlockFile.BLOCK_BYTES, MADV_POPULATE_WRITE);
         }
+    }
+
+    /** Waits until all full blocks are written. */
+    public synchronized void drain() {
+        start(file::await);
+        awaitTasks(0);
     }
 
     /** No task runs after one that has failed. */
@@ -85,6 +97,7 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
         try {
             while (tasks.size() > maxOpen
                     || !tasks.isEmpty() && tasks.getFirst().isDone()) {
+                gate.complete(true);
                 tasks.getFirst().join();
                 tasks.removeFirst();
             }
@@ -188,6 +201,7 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     @Override
     public synchronized void close() {
         if (!thread.isShutdown()) {
+            gate.cancel(false);
             tasks.forEach(task -> task.handle((_, _) -> true).join());
             thread.close();
             file.close();
