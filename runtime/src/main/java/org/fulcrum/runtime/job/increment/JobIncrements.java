@@ -64,7 +64,7 @@ public final class JobIncrements implements AutoCloseable {
         files.compact(memory::forget);
         while (planner.beginRound(memory.unstoredBytes())) {
             memory.storeRound((pid, pages, source) -> store(writer, pid, pages, source), members.get());
-            writer.drain();
+            writer.sync();
             memory.scan();
         }
         writer.prepare(memory.unstoredBytes());

@@ -138,7 +138,7 @@ public final class CheckpointDestination extends ImageDestination {
         written.close();
         CheckpointFiles all = draft().directory().checkpointFiles();
         all.removeUnused(facts);
-        all.removePageFilesBut(label.pageFiles());
+        all.removePageFilesBut(record.epoch(), label.pageFiles());
         increments.rest();
         hasValidIncrements = true;
         return label.seal().fileBytes()

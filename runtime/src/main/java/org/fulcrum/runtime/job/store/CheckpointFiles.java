@@ -25,8 +25,8 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     /** A node that is cut off must not create a file whose number a later home uses. */
     private static final long NUMBERS_PER_EPOCH = 1_000_000_000;
 
-    private static final Pattern NUMBERED_FILE = Pattern.compile("(image|pages)\\.([0-9]{1,18})");
-    private static final String NODE_OFF = "off.";
+    private static final Pattern NUMBERED_FILE = Pattern.compile("(?:image|pages)\\.([0-9]{1,18})");
+    private static final Pattern NOTE = Pattern.compile("(?:expired|off)\\.([0-9]{1,18})(?:\\..*)?");
 
     /**
      * The facts about the end of a job's last copy.
@@ -65,34 +65,43 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     /** Returns the number for the next checkpoint of a home. A failed checkpoint may have left any of its files. */
     public long nextNumber(long epoch) {
-        Stream<Long> ofFiles = directory.names().stream()
-                .map(NUMBERED_FILE::matcher)
-                .filter(Matcher::matches)
-                .map(name -> Long.valueOf(name.group(2)));
+        Stream<Long> ofFiles = directory.names().stream().flatMap(name -> numberIn(NUMBERED_FILE, name).stream());
         return Stream.concat(logs().stream(), ofFiles).reduce(firstNumberIn(epoch), Math::max) + 1;
     }
 
-    /** Removes the page files that a label does not need. */
-    public void removePageFilesBut(List<StoredJob.PageFile> used) {
-        Set<String> names =
-                used.stream().map(file -> ImageDirectory.PAGES + file.number()).collect(Collectors.toSet());
-        remove(name -> name.startsWith(ImageDirectory.PAGES) && !names.contains(name));
+    /** Like {@link #removeUnused}, for the page files of a home's label. */
+    public void removePageFilesBut(long epoch, List<StoredJob.PageFile> used) {
+        removeNumbered(
+                ImageDirectory.PAGES,
+                epoch,
+                used.stream().map(StoredJob.PageFile::number).collect(Collectors.toSet()));
     }
 
-    /** Removes the images and the undo logs that a label does not need. */
+    /**
+     * Removes the images and the undo logs that a label does not need. The caller may have lost its lease meanwhile, so
+     * the files of later homes stay.
+     */
     public void removeUnused(StoredJob.Checkpoint current) {
-        removeImagesBut(current.image());
+        long epoch = current.firstLog() / NUMBERS_PER_EPOCH;
+        removeNumbered(ImageDirectory.IMAGE, epoch, Set.of(current.image()));
         for (String path : agent.list(logDirectory())) {
             String number = FileCalls.name(path).split("\\.", 2)[0];
             if (!number.matches("[0-9]{1,18}") || Long.parseLong(number) < current.firstLog()) {
                 agent.removeTree(path);
             }
         }
-        remove(name -> name.startsWith("expired.") || name.startsWith(NODE_OFF));
+        remove(name -> numberIn(NOTE, name).filter(noted -> noted < epoch).isPresent());
     }
 
-    private void removeImagesBut(long number) {
-        remove(name -> name.startsWith(ImageDirectory.IMAGE) && !name.equals(ImageDirectory.imageName(number)));
+    private void removeNumbered(String kind, long lastEpoch, Set<Long> kept) {
+        remove(name -> name.startsWith(kind)
+                && (name.equals(ImageDirectory.IMAGE) ? Optional.of(0L) : numberIn(NUMBERED_FILE, name))
+                        .filter(number -> number < firstNumberIn(lastEpoch + 1) && !kept.contains(number))
+                        .isPresent());
+    }
+
+    private static Optional<Long> numberIn(Pattern pattern, String name) {
+        return Optional.of(pattern.matcher(name)).filter(Matcher::matches).map(found -> Long.valueOf(found.group(1)));
     }
 
     /** Removes the image and the page file of a checkpoint that has failed before its commit. */
@@ -101,7 +110,7 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     }
 
     static String nodeOffName(long epoch) {
-        return NODE_OFF + epoch;
+        return "off." + epoch;
     }
 
     /** Keeps the last home from committing a checkpoint. Its draft of a label exists before it checks its lease. */

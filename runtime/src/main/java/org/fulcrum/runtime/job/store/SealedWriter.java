@@ -71,7 +71,8 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
      * thread then rests until the buffers are full, so that it takes no processor from a pause.
      */
     public synchronized void prepare(long bytes) {
-        drain();
+        start(file::await);
+        awaitTasks(0);
         gate = new CompletableFuture<>();
         tasks.add(gate);
         block.clear(position, Math.min(bytes, BlockFile.BLOCK_BYTES - position));
@@ -81,9 +82,9 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
         }
     }
 
-    /** Waits until all full blocks are written. */
-    public synchronized void drain() {
-        start(file::await);
+    /** Waits until all full blocks are on the disk. Otherwise, the disk may be busy with them during a pause. */
+    public synchronized void sync() {
+        start(file::sync);
         awaitTasks(0);
     }
 
@@ -193,8 +194,7 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
         int bytes = (int)
                 (Math.ceilDiv(position + BlockSeal.ITEM_HEAD_BYTES + GcmContext.TAG_BYTES, PAGE_BYTES) * PAGE_BYTES);
         endBlock(bytes);
-        awaitTasks(0);
-        file.sync();
+        sync();
         return new StoredJob.Seal(key, number * BlockFile.BLOCK_BYTES + bytes, descriptionHash);
     }
 
