@@ -96,7 +96,7 @@ public record JobProtection(JobContext context) {
      * Must precede the first step of a new copy. Kills a copy whose lease another node has taken. The call may be
      * repeated.
      */
-    void begin(MoveRecord arrival) {
+    void begin(MoveRecord arrival) throws IOException {
         GuardRecord record = context.guards().ofMove(arrival.moveId()).orElse(null);
         if (record == null) {
             return;
@@ -106,9 +106,10 @@ public record JobProtection(JobContext context) {
             watch(guard, arrival);
             if (!arrival.image().isEmpty()
                     && guard.state().equals(new Guard.State(false, ""))
-                    && guard.beginLog(
-                            CheckpointFiles.firstNumberIn(arrival.job().epoch()))) {
-                boolean unusedProtected = guard.protect();
+                    && !(guard.beginLog(
+                                    CheckpointFiles.firstNumberIn(arrival.job().epoch()))
+                            && guard.protect())) {
+                context.guards().noteCheckpoint(arrival.moveId(), 0, 0); // so the next checkpoint begins at once
             }
         } catch (IllegalStateException ended) {
             record.keeper().signal(SIGKILL);
