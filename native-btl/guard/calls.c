@@ -28,24 +28,34 @@ enum { PAGE_BYTES = 4096, MAX_VECTORS = 1024 };
 static const struct seccomp_notif *call;
 static struct target first, second;
 
-/* Reads up to the first page that the caller lacks. Returns the number of bytes. */
-static size_t read_memory(uint64_t address, void *to, size_t bytes)
+/* Reads up to the first page that the caller lacks. Returns the number of bytes. Most callers need no capability. */
+static size_t read_unchecked(uint64_t address, void *to, size_t bytes, int *error)
 {
 	size_t near = PAGE_BYTES - address % PAGE_BYTES < bytes ? PAGE_BYTES - address % PAGE_BYTES : bytes;
-	struct iovec parts[] = {{(void *)address, near}, {(void *)(address + near), bytes - near}};
-	ssize_t got;
-	int error;
+	struct iovec local = {to, bytes}, parts[] = {{(void *)address, near}, {(void *)(address + near), bytes - near}};
+	ssize_t got = process_vm_readv((pid_t)call->pid, &local, 1, parts, 2, 0);
 
-	tracer_use_rights(true);
-	got = process_vm_readv((pid_t)call->pid, &(struct iovec){to, bytes}, 1, parts, 2, 0);
-	error = errno;
-	tracer_use_rights(false);
+	*error = got < 0 ? errno : 0;
+	if (*error == EPERM) {
+		tracer_use_rights(true);
+		got = process_vm_readv((pid_t)call->pid, &local, 1, parts, 2, 0);
+		*error = got < 0 ? errno : 0;
+		tracer_use_rights(false);
+	}
+	return got < 0 ? 0 : (size_t)got;
+}
+
+static size_t read_memory(uint64_t address, void *to, size_t bytes)
+{
+	int error;
+	size_t got = read_unchecked(address, to, bytes, &error);
+
 	/* The pid of a caller that was killed may belong to another process by now. */
 	if (ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_ID_VALID, &call->id) != 0)
 		return 0;
-	if (got < 0 && error != EFAULT && error != ESRCH)
+	if (error != 0 && error != EFAULT && error != ESRCH)
 		undo_log_give_up("the calls of process %u cannot be read: %s", call->pid, strerror(error));
-	return got < 0 ? 0 : (size_t)got;
+	return got;
 }
 
 static struct target *of_descriptor(pid_t tid, int fd)
@@ -156,14 +166,23 @@ static void prepare_socket(uint64_t address, uint64_t bytes)
 	}
 }
 
+struct action {
+	uint64_t handler, flags;
+};
+
+static bool interrupts(const struct action *action)
+{
+	return action->handler > (uint64_t)SIG_IGN && (action->flags & SA_RESTART) == 0;
+}
+
+/* These calls are frequent, and few of them matter. So only these few are read again with all checks. */
 static void prepare_action(int signal, uint64_t address)
 {
-	struct {
-		uint64_t handler, flags;
-	} action = {0};
+	struct action action = {0};
+	int error;
 
-	read_memory(address, &action, sizeof(action));
-	if (action.handler > (uint64_t)SIG_IGN && (action.flags & SA_RESTART) == 0)
+	read_unchecked(address, &action, sizeof(action), &error);
+	if ((error != 0 || interrupts(&action)) && read_memory(address, &action, sizeof(action)) > 0 && interrupts(&action))
 		tracer_note_handler((pid_t)call->pid, signal);
 }
 

@@ -22,6 +22,7 @@ enum test {
 	HAS_BIT,    /* the argument has one of the bits of the value */
 	EQUALS,	    /* the argument is the value */
 	IS_POINTER, /* the argument is not NULL */
+	IS_ACTION,  /* like IS_POINTER, unless the first argument is one of the FILTER_OWN_SIGNALS */
 	MAPS_FILE,  /* the flags of mmap(2) share a file */
 	MAY_REWIND  /* lseek(2) may lower the offset */
 };
@@ -33,7 +34,7 @@ static const struct rule {
 	unsigned value;
 } rules[] = {
 	{SYS_openat, HAS_BIT, 2, CHANGING_OPEN}, {SYS_mmap, MAPS_FILE, 3, 0}, {SYS_lseek, MAY_REWIND, 1, 0},
-	{SYS_rt_sigaction, IS_POINTER, 1, 0}, {SYS_fcntl, EQUALS, 1, F_SETFL}, {SYS_ioctl, EQUALS, 1, FICLONE},
+	{SYS_rt_sigaction, IS_ACTION, 1, 0}, {SYS_fcntl, EQUALS, 1, F_SETFL}, {SYS_ioctl, EQUALS, 1, FICLONE},
 	{SYS_ioctl, EQUALS, 1, FICLONERANGE}, {SYS_open, HAS_BIT, 1, CHANGING_OPEN}, {SYS_splice, IS_POINTER, 3, 0},
 	{SYS_copy_file_range, IS_POINTER, 3, 0},
 #define ALL(nr) {nr, ALWAYS, 0, 0}
@@ -71,14 +72,29 @@ static void hold_if(unsigned short comparison, unsigned value, bool result)
 	answer(SECCOMP_RET_USER_NOTIF);
 }
 
+/* posix_spawn(3) sets the actions of all signals. */
+static void allow_own_signals(void)
+{
+	load_half(0, 0);
+	code[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, 31, 5, 0);
+	code[length++] = (struct sock_filter)BPF_STMT(BPF_MISC | BPF_TAX, 0);
+	code[length++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_IMM, FILTER_OWN_SIGNALS);
+	code[length++] = (struct sock_filter)BPF_STMT(BPF_ALU | BPF_RSH | BPF_X, 0);
+	code[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 1, 0, 1);
+	answer(SECCOMP_RET_ALLOW);
+}
+
 static void add_test(const struct rule *rule)
 {
+	if (rule->test == IS_ACTION)
+		allow_own_signals();
 	if (rule->test == ALWAYS) {
 		answer(SECCOMP_RET_USER_NOTIF);
 		return;
 	}
 	load_half(rule->argument, rule->test == MAY_REWIND);
 	switch (rule->test) {
+	case IS_ACTION:
 	case IS_POINTER:
 		hold_if(BPF_JEQ, 0, false);
 		load_half(rule->argument, 1);

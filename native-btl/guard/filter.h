@@ -2,7 +2,13 @@
 #ifndef FULCRUM_FILTER_H
 #define FULCRUM_FILTER_H
 
+#include <signal.h>
 #include <stdbool.h>
+
+/* Has bit N for signal N. A thread causes these signals itself, so they never interrupt its calls. */
+#define FILTER_OWN_SIGNALS \
+	(1U << SIGSEGV | 1U << SIGBUS | 1U << SIGFPE | 1U << SIGILL | 1U << SIGTRAP | 1U << SIGSYS | 1U << SIGABRT | \
+	 1U << SIGPIPE | 1U << SIGXFSZ)
 
 /* Older headers lack this number. */
 enum { NR_FCHMODAT2 = 452 };

@@ -28,9 +28,8 @@ enum { OPTIONS = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK 
 
 #define BIT(signal) (1ULL << ((signal) - 1))
 
-/* A thread causes these signals itself, so they never interrupt its calls. The C library uses SA_RESTART for 32 and 33. */
-static const uint64_t harmless = BIT(SIGSEGV) | BIT(SIGBUS) | BIT(SIGFPE) | BIT(SIGILL) | BIT(SIGTRAP) | BIT(SIGSYS) |
-				 BIT(SIGABRT) | BIT(SIGPIPE) | BIT(SIGXFSZ) | BIT(32) | BIT(33);
+/* The C library uses SA_RESTART for 32 and 33. */
+static const uint64_t harmless = FILTER_OWN_SIGNALS >> 1 | BIT(32) | BIT(33);
 
 /* One socket pair for each thread that asks. */
 static int handlers[2], orders[2];

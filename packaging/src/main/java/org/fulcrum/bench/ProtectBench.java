@@ -220,13 +220,13 @@ final class ProtectBench {
                             id)
                     .requireSuccess());
             times[0][i] = pauseSince(leaseEnd).end - leaseEnd;
+            lab.on("n1");
             lab.fulcrum("n2", "hibernate", id).requireSuccess();
             lab.exec("n2", TIMEOUT, "sh", "-c", "sleep 3; sync")
                     .requireSuccess(); // the removal of the checkpoint must not disturb
             double start = now();
             lab.fulcrum("n2", "resume", id).requireSuccess();
             times[1][i] = pauseSince(start).end - start;
-            lab.on("n1");
             end(id);
         }
         return Measurement.withBaseline(
