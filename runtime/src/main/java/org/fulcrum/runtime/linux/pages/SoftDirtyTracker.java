@@ -7,6 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.RuntimeWrites;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.platform.PageRuns;
@@ -30,6 +31,9 @@ public final class SoftDirtyTracker implements WriteTracker {
 
     @Override
     public Scan restart(List<Vma> mappings, Stop stop) throws IOException {
+        if (mayClearOwnBits()) {
+            return new Scan(PageRuns.NONE, PageRuns.NONE);
+        }
         Set<Long> empty = PageScan.largeEmptyMappings(pid, mappings);
         List<Vma> used =
                 mappings.stream().filter(v -> !empty.contains(v.start())).toList();
@@ -53,6 +57,23 @@ public final class SoftDirtyTracker implements WriteTracker {
     @Override
     public boolean beganInStop() {
         return beganInStop;
+    }
+
+    /** A garbage collector may use the bits too, and so hide writes. It keeps their file open. */
+    private boolean mayClearOwnBits() {
+        try {
+            return ProcFs.numbersIn(Path.of("/proc/" + pid + "/fd")).stream().anyMatch(this::clearsBits);
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    private boolean clearsBits(int fd) {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/" + pid + "/fd/" + fd)).endsWith("clear_refs");
+        } catch (IOException closed) {
+            return false;
+        }
     }
 
     private boolean clear() {
