@@ -293,7 +293,11 @@ public final class Node implements AutoCloseable {
                     liveConfig);
             JobSteering jobSteering = new JobSteering(inputs, jobs.forBalance(), Node::nowMillis);
             RequestServer requestServer = requests.answerWith(
-                    homeRequests, new PolicyCommands(membership), archive.server(), jobs, config.clusterPort());
+                    homeRequests,
+                    new PolicyCommands(membership),
+                    archive.server(),
+                    jobs.requests(),
+                    config.clusterPort());
             engine.setGuestCheck(steering::refusal);
             engine.onChange(changed -> membership.reportUrgently());
             engine.onNewDescendant(child -> {

@@ -144,7 +144,7 @@ public final class IncrementalCopy implements AutoCloseable {
         return taken;
     }
 
-    /** Ends the tracking, and gives the processes their huge pages back. That takes about 0.3 s per GiB. */
+    /** Ends the tracking, and gives the processes their huge pages back. */
     public void stopTracking() {
         List<Runnable> repairs =
                 tracked.values().stream().map(TrackedMemory::hugePageRepair).toList();

@@ -127,7 +127,7 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
 
     /** Like {@link #scan}, for a target that keeps its pages however the areas change. */
     void scanForStore() throws IOException {
-        scan(isGivenUp ? List.of() : mappings(), work -> process.whileStopped(_ -> work.run()));
+        scan(mappings(), work -> process.whileStopped(_ -> work.run()));
     }
 
     /** Like {@link #scanForStore}, for a frozen process with these mappings. */

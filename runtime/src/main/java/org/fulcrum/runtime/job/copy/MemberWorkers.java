@@ -35,12 +35,13 @@ public final class MemberWorkers implements AutoCloseable {
         return results.stream().map(CompletableFuture::join).toList();
     }
 
-    void start(Runnable work) {
+    /** Starts work, and does not wait for it. */
+    public void start(Runnable work) {
         started.add(CompletableFuture.runAsync(work, threads));
     }
 
     /** Waits for the work so far, and throws its first failure. */
-    void awaitAll() {
+    public void awaitAll() {
         try {
             started.forEach(CompletableFuture::join);
             started.clear();

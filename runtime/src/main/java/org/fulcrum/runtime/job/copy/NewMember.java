@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.job.copy;
 
-import static org.fulcrum.runtime.abi.MapFlags.MADV_POPULATE_WRITE;
-import static org.fulcrum.runtime.abi.Page.HUGE_PAGE_BYTES;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -36,14 +33,11 @@ import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.Tracer;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.JobUser;
-import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.Vma;
 
 /** Turns an agent into a process of the job. The process dies with its tracer until it is complete. */
 public final class NewMember implements ImageReader.Member, AutoCloseable {
-    /** The size of the pages that one call creates ahead of their bytes. */
-    private static final long AHEAD_BYTES = 16 << 20;
 
     private final JobImage.Member member;
     private final NewFamily family;
@@ -117,20 +111,8 @@ public final class NewMember implements ImageReader.Member, AutoCloseable {
 
     @Override
     public void createPagesAhead() {
-        tracer.post(this::createLargeRuns);
-    }
-
-    private void createLargeRuns() {
-        for (PageRun run : captured.pageRuns()) {
-            for (long start = run.start(); run.end() - start >= HUGE_PAGE_BYTES; start += AHEAD_BYTES) {
-                process.call(
-                        process.leader(),
-                        Nr.MADVISE,
-                        start,
-                        Math.min(AHEAD_BYTES, run.end() - start),
-                        MADV_POPULATE_WRITE);
-            }
-        }
+        tracer.post(() -> HugePages.populate(
+                captured.pageRuns(), (nr, arguments) -> process.call(process.leader(), nr, arguments)));
     }
 
     /**

@@ -113,6 +113,11 @@ public final class EarlyProcesses implements AutoCloseable {
         return agent(FamilyPlan.KEEPER).localPid();
     }
 
+    /** Returns the pid of one agent on this node. */
+    public int localPid(int pid) {
+        return agent(pid).localPid();
+    }
+
     /** Returns the pids of all agents on this node. */
     public List<Integer> localPids() {
         return agents.values().stream().map(Agent::localPid).toList();

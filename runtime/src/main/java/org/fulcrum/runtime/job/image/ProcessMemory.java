@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.job.image;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.linux.proc.ProcessMemoryFile;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 
 /** The memory of a stopped process, as the content of an entry or as its sink. The offsets are addresses. */
@@ -26,29 +26,14 @@ public final class ProcessMemory implements Content.Sink, AutoCloseable {
 
     /** Returns some of the pages. {@code progress} receives the number of bytes that were read so far. */
     public Content pages(PageRuns pages, LongConsumer progress) {
-        return new Content() {
-            private long done;
-
-            @Override
-            public long size() {
-                return pages.bytes();
+        AtomicLong done = new AtomicLong();
+        return Content.of(pages.bytes(), pages, (offset, address, length) -> {
+            if (direct.readTo(pid, offset, address, length) != 0) {
+                Kernel.check(forced.readTo(pid, offset, address, length), "reading the memory of process " + pid);
             }
-
-            @Override
-            public Iterable<PageRun> ranges() {
-                return pages;
-            }
-
-            @Override
-            public int read(long offset, long address, int length) {
-                if (direct.readTo(pid, offset, address, length) != 0) {
-                    Kernel.check(forced.readTo(pid, offset, address, length), "reading the memory of process " + pid);
-                }
-                done += length;
-                progress.accept(done);
-                return length;
-            }
-        };
+            progress.accept(done.addAndGet(length));
+            return length;
+        });
     }
 
     @Override

@@ -24,7 +24,6 @@ import org.fulcrum.runtime.job.store.SealedWriter;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.precopy.IncrementalCopy;
 import org.fulcrum.runtime.precopy.RunningProcess;
@@ -63,31 +62,14 @@ public final class JobIncrements implements AutoCloseable {
         files.retainPages(memory.current());
         files.compact(memory::forget);
         while (planner.beginRound(memory.unstoredBytes())) {
-            memory.storeRound((pid, pages, source) -> store(writer, pid, pages, source), members.get());
+            memory.storeRound(
+                    (pid, pages, source) -> store(writer, pid, pages, Content.of(pages.bytes(), pages, source::read)),
+                    members.get());
             writer.sync();
             memory.scan();
         }
         writer.prepare(memory.unstoredBytes());
         return PageFiles.bytesOf(memory.current()) + memory.unstoredBytes();
-    }
-
-    private void store(SealedWriter writer, int pid, PageRuns pages, IncrementalCopy.Source source) throws IOException {
-        store(writer, pid, pages, new Content() {
-            @Override
-            public long size() {
-                return pages.bytes();
-            }
-
-            @Override
-            public Iterable<PageRun> ranges() {
-                return pages;
-            }
-
-            @Override
-            public int read(long offset, long address, int length) {
-                return source.read(offset, address, length);
-            }
-        });
     }
 
     private void store(SealedWriter writer, int pid, PageRuns pages, Content content) throws IOException {
@@ -126,12 +108,19 @@ public final class JobIncrements implements AutoCloseable {
     /** Stores the rest of these parts while the job is frozen. Returns the index for the image. */
     public PageIndex storeRest(SealedWriter writer, FrozenJob job, LongConsumer progress) throws IOException {
         List<PageIndex.Memory> memories = new ArrayList<>();
+        long doneBytes = 0;
         for (Map.Entry<Integer, IncrementalCopy.FrozenPages> process :
                 memory.takeFrozen().entrySet()) {
             IncrementalCopy.FrozenPages pages = process.getValue();
+            long earlierBytes = doneBytes;
             try (ProcessMemory frozen = new ProcessMemory(pages.localPid())) {
-                store(writer, process.getKey(), pages.unstored(), frozen.pages(pages.unstored(), progress));
+                store(
+                        writer,
+                        process.getKey(),
+                        pages.unstored(),
+                        frozen.pages(pages.unstored(), bytes -> progress.accept(earlierBytes + bytes)));
             }
+            doneBytes += pages.unstored().bytes();
             memories.add(new PageIndex.Memory(process.getKey(), pages.all().areas()));
         }
         files.retainPages(memory.current());
@@ -142,7 +131,8 @@ public final class JobIncrements implements AutoCloseable {
             if (!files.hasCopy(entry)) {
                 job.writeCopy(writer, entry, file);
                 files.addCopy(entry, status.size());
-                progress.accept(status.size());
+                doneBytes += status.size();
+                progress.accept(doneBytes);
             }
             copies.add(new PageIndex.Copy(file.index(), entry));
         }

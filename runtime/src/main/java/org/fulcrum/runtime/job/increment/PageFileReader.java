@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.job.copy.JobBuilder;
+import org.fulcrum.runtime.job.copy.MemberWorkers;
 import org.fulcrum.runtime.job.copy.NewFiles;
 import org.fulcrum.runtime.job.copy.Staging;
 import org.fulcrum.runtime.job.family.EarlyFamily;
@@ -18,6 +19,7 @@ import org.fulcrum.runtime.job.image.Entries;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.image.ProcessMemory;
 import org.fulcrum.runtime.job.store.BlockObserver;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.SealedReader;
@@ -71,16 +73,24 @@ public final class PageFileReader implements JobBuilder.StagingSource, AutoClose
                     copy.index(),
                     copiesByEntry.computeIfAbsent(copy.entry(), _ -> NewFiles.createMemory(place.agent, "copy")));
         }
+        try (MemberWorkers creation = new MemberWorkers(1)) {
+            memories.values().forEach(memory -> creation.start(memory::createPages));
+            readFiles();
+            creation.awaitAll();
+        }
+        return new Staging(early, memories, copiesByIndex);
+    }
+
+    private void readFiles() throws IOException {
         long doneBytes = 0;
         for (int i = 0; i < files.size(); i++) {
             long earlierBytes = doneBytes;
             try (SealedReader reader =
                     place.directory.readPages(files.get(i), bytes -> place.observer.reached(earlierBytes + bytes))) {
-                read(reader, index.files().get(i));
+                read(reader, i);
             }
             doneBytes += files.get(i).seal().fileBytes();
         }
-        return new Staging(early, memories, copiesByIndex);
     }
 
     private void stageMemories(JobImage image) throws IOException {
@@ -90,32 +100,40 @@ public final class PageFileReader implements JobBuilder.StagingSource, AutoClose
                 new EarlyProcesses(place.root, family, image.time().clocks(), place.confinement);
         early = Optional.of(processes);
         for (PageIndex.Memory memory : index.memories()) {
-            PageRuns pages = index.files().stream()
-                    .flatMap(file -> file.used().stream())
-                    .filter(used -> used.pid() == memory.pid())
-                    .map(used -> PageRuns.decode(used.runs()))
-                    .reduce(PageRuns.NONE, PageRuns::plus);
             StagedMemory staged = processes.stage(memory.pid());
             memories.put(memory.pid(), staged);
-            staged.arrange(new AreaPages(memory.areas(), pages));
+            staged.arrange(new AreaPages(memory.areas(), index.pagesFrom(0, memory.pid())));
         }
     }
 
-    private void read(SealedReader reader, PageIndex.Contents contents) throws IOException {
-        Map<String, PageIndex.Pages> usedByEntry =
-                contents.used().stream().collect(Collectors.toMap(used -> Entries.pages(used.pid()), used -> used));
+    private void read(SealedReader reader, int file) throws IOException {
+        PageIndex.Contents contents = index.files().get(file);
+        Map<String, Integer> pidsByEntry = contents.used().stream()
+                .collect(Collectors.toMap(used -> Entries.pages(used.pid()), PageIndex.Pages::pid));
         for (String entry : contents.entries()) {
             Integer copy = copiesByEntry.get(entry);
-            PageIndex.Pages used = usedByEntry.get(entry);
+            Integer pid = pidsByEntry.get(entry);
             if (copy != null) {
                 boolean unusedExists = reader.readFile(entry, copy);
-            } else if (used != null) {
-                StagedMemory memory = Objects.requireNonNull(memories.get(used.pid()));
-                long unusedSize =
-                        reader.readContent(entry, new PageFilter(PageRuns.decode(used.runs()), memory::write));
+            } else if (pid != null) {
+                // Long writes are quicker, so they include the pages that a later file overwrites.
+                readPages(reader, pid, index.pagesFrom(file, pid));
             } else {
                 long unusedSize = reader.readContent(entry, (_, _, _) -> {});
             }
+        }
+    }
+
+    private void readPages(SealedReader reader, int pid, PageRuns wanted) throws IOException {
+        StagedMemory staged = Objects.requireNonNull(memories.get(pid));
+        try (ProcessMemory process = new ProcessMemory(early.orElseThrow().localPid(pid))) {
+            StagedMemory.Copier copier = (to, from, length) -> {
+                process.write(to, from, (int) length);
+                return length;
+            };
+            long unusedSize = reader.readContent(
+                    Entries.pages(pid),
+                    new PageFilter(wanted, (address, from, length) -> staged.write(address, from, length, copier)));
         }
     }
 

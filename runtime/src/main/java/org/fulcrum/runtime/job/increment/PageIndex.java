@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.increment;
 import java.util.List;
 import org.fulcrum.runtime.platform.MemoryArea;
 import org.fulcrum.runtime.platform.Numbered;
+import org.fulcrum.runtime.platform.PageRuns;
 
 /**
  * The parts of a checkpoint that lie in its page files. An entry of the image, before the description.
@@ -38,4 +39,14 @@ public record PageIndex(
 
     /** An encoded {@code PageRuns} of a process. */
     public record Pages(@Numbered(1) int pid, @Numbered(2) byte[] runs) {}
+
+    /** Returns the pages of a process that count in the file at a position, or in a later file. */
+    PageRuns pagesFrom(int position, int pid) {
+        return files.stream()
+                .skip(position)
+                .flatMap(file -> file.used().stream())
+                .filter(used -> used.pid() == pid)
+                .map(used -> PageRuns.decode(used.runs()))
+                .reduce(PageRuns.NONE, PageRuns::plus);
+    }
 }

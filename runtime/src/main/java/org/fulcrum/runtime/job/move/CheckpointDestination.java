@@ -42,7 +42,6 @@ public final class CheckpointDestination extends ImageDestination {
     private @Nullable CheckpointDraft files;
     private long offeredBytes;
     private long frozenMillis;
-    private String moveId = "";
 
     /** Whether the increments describe the files of the present label. */
     private boolean hasValidIncrements = true;
@@ -75,7 +74,7 @@ public final class CheckpointDestination extends ImageDestination {
     @Override
     public void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException {
         MoveRecord move = handover.record();
-        moveId = move.moveId();
+
         Draft draft = beginDraft(record.image(), move, preflight, progress);
         boolean unusedWhole = guard.sync(); // so the pause need not wait for the job's earlier writes
         hasValidIncrements = false;
@@ -98,7 +97,7 @@ public final class CheckpointDestination extends ImageDestination {
         frozenMillis = System.currentTimeMillis();
         requireWhole(guard.beginLog(begun.number()));
         PageIndex index = increments.storeRest(begun.pages(), job, progress);
-        writeVersions(begun.image(), job);
+        beginImage(begun.image(), job);
         if (!index.files().isEmpty()) {
             begun.image().writeRecord(PageIndex.ENTRY, NumberedCodec.encode(index));
         }
@@ -149,8 +148,8 @@ public final class CheckpointDestination extends ImageDestination {
     }
 
     /** Returns the id under which the freeze was recorded; empty before that. */
-    public String moveId() {
-        return moveId;
+    public Optional<String> moveId() {
+        return begunDraft().map(draft -> draft.record().moveId());
     }
 
     @Override

@@ -141,6 +141,10 @@ abstract class ImageDestination implements JobDestination {
         return draft;
     }
 
+    Optional<Draft> begunDraft() {
+        return Optional.ofNullable(draft);
+    }
+
     Draft draft() {
         return Objects.requireNonNull(draft);
     }
@@ -150,8 +154,8 @@ abstract class ImageDestination implements JobDestination {
         return 0;
     }
 
-    /** Writes the first entry of the image. */
-    void writeVersions(SealedWriter writer, FrozenJob job) throws IOException {
+    /** Writes the first entry of the image, and notes the size of the job for the label. */
+    void beginImage(SealedWriter writer, FrozenJob job) throws IOException {
         Job stored = draft().record.job();
         // Other writers have changed such a file all along.
         List<String> watched = job.sharedFiles().stream()

@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
@@ -72,6 +73,14 @@ public record JobProtection(JobContext context) {
             guard.deferEnd();
         }
         guard.watch(arrival.job().firstPid());
+    }
+
+    /** Lets the participant treat the guard of a new copy like its keeper. */
+    void afterBuild(MoveRecord arrival, JobParticipant participant) throws IOException {
+        Optional<GuardRecord> record = context.guards().ofMove(arrival.moveId());
+        if (record.isPresent()) {
+            participant.afterBuild(record.get().guard().pid());
+        }
     }
 
     /** Returns a descriptor of the runtime from which the keeper of a new copy reads its deadline. */

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobFindings;
+import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.protection.Rollback;
@@ -84,13 +85,14 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
             CheckpointFiles files, CheckpointFiles.Crash crash, boolean acceptsChangedFiles, Rollback.Observer observer)
             throws IOException {
         long firstLog = label.checkpoint().getFirst().firstLog();
+        JobParticipant participant = context.home().participantOf(label.job());
         Rollback.Options options = new Rollback.Options(
                 crash.leaseEndMillis(),
                 path -> FileCalls.mayBeStale(agent, path),
                 crash.isNodeOff(),
                 acceptsChangedFiles,
                 Duration.ofMillis(label.checkpoint().getFirst().leaseMillis()),
-                path -> context.home().participantOf(label.job()).hasWrittenLast(agent, path));
+                path -> participant.hasWrittenLast(agent, path));
         String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
         try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options, observer)) {
             List<String> conflicts = rollback.undo(

@@ -12,7 +12,6 @@ import org.fulcrum.runtime.job.copy.JobBuilder;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.JobImage;
-import org.fulcrum.runtime.job.protection.GuardRecord;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -45,10 +44,7 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
         try (JobBuilder builder = new JobBuilder(place, record.job(), record.user(), participant);
                 DescriptorPool pool = new DescriptorPool()) {
             JobBuilder.Built built = builder.build(reader, staging, observer(afterFiles));
-            for (GuardRecord guard :
-                    context.guards().ofMove(record.moveId()).stream().toList()) {
-                participant.afterBuild(guard.guard().pid());
-            }
+            context.protection().afterBuild(record, participant);
             if (!record.image().isEmpty()) { // no old copy has the locks, but another process may
                 handover.copy().setLocks(built.locks(), true);
             }

@@ -62,7 +62,7 @@ public final class StoreDestination extends ImageDestination {
         StoredJob.Seal seal;
         try (SealedWriter writer =
                 draft.directory().write(0, 0, _ -> draft.progress().requireWanted())) {
-            writeVersions(writer, job);
+            beginImage(writer, job);
             job.writeTo(writer, relays, progress);
             seal = writer.finish();
         }

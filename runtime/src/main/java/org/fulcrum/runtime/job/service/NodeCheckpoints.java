@@ -87,7 +87,9 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         try (CheckpointDestination destination = new CheckpointDestination(context, job, guard);
                 JobPreflight preflight = new JobPreflight(context, job, OPTIONS, Optional.of(destination))) {
             MoveResult result = new JobMove(context, handovers, job, destination, preflight, progress).perform(_ -> {});
-            records.remove(destination.moveId());
+            if (destination.moveId().isPresent()) {
+                records.remove(destination.moveId().get());
+            }
             if (result.succeeded()) {
                 long bytes = destination.complete();
                 MoveCost cost = progress.cost();

@@ -25,6 +25,7 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     /** A node that is cut off must not create a file whose number a later home uses. */
     private static final long NUMBERS_PER_EPOCH = 1_000_000_000;
 
+    private static final String EXPIRED = "expired.";
     private static final Pattern NUMBERED_FILE = Pattern.compile("(?:image|pages)\\.([0-9]{1,18})");
     private static final Pattern NOTE = Pattern.compile("(?:expired|off)\\.([0-9]{1,18})(?:\\..*)?");
 
@@ -141,7 +142,7 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     /** Notes that the lease of a home has ended. */
     public void noteExpiry(long epoch, long leaseEndMillis) {
-        note("expired." + epoch + "." + leaseEndMillis);
+        note(EXPIRED + epoch + "." + leaseEndMillis);
     }
 
     /** Notes that a home has been switched off since the job ran there. */
@@ -157,9 +158,12 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     /** Returns the notes about a home; empty if its lease has not ended. */
     public Optional<Crash> crashIn(long epoch) {
-        List<String> names = directory.names();
+        return crashIn(epoch, directory.names());
+    }
+
+    static Optional<Crash> crashIn(long epoch, List<String> names) {
         return names.stream()
-                .filter(name -> name.matches("expired\\." + epoch + "\\.[0-9]{1,18}"))
+                .filter(name -> name.matches(Pattern.quote(EXPIRED + epoch) + "\\.[0-9]{1,18}"))
                 .map(name -> Long.valueOf(name.substring(name.lastIndexOf('.') + 1)))
                 .max(Long::compare)
                 .map(millis -> new Crash(millis, names.contains(nodeOffName(epoch))));

@@ -112,23 +112,11 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
         if (name.equals(Entries.DESCRIPTION)) {
             descriptionHash = BlockSeal.hash(bytes);
         }
-        writeContent(name, new Content() {
-            @Override
-            public long size() {
-                return bytes.length;
-            }
-
-            @Override
-            public Iterable<PageRun> ranges() {
-                return List.of(new PageRun(0, bytes.length));
-            }
-
-            @Override
-            public int read(long offset, long address, int length) {
-                NativeMemory.bufferAt(address, length).put(bytes, (int) offset, length);
-                return length;
-            }
-        });
+        writeContent(
+                name, Content.of(bytes.length, List.of(new PageRun(0, bytes.length)), (offset, address, length) -> {
+                    NativeMemory.bufferAt(address, length).put(bytes, (int) offset, length);
+                    return length;
+                }));
     }
 
     @Override

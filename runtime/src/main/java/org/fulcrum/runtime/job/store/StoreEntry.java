@@ -58,7 +58,7 @@ public record StoreEntry(
 
     /** Returns whether the lease of a home has ended, and the job has not restarted since. */
     public boolean hasExpired(long epoch) {
-        return files.stream().anyMatch(name -> name.startsWith("expired." + epoch + "."));
+        return CheckpointFiles.crashIn(epoch, files).isPresent();
     }
 
     /** Returns whether a home of the job has reported that it was switched off. */

@@ -32,6 +32,8 @@ import org.fulcrum.runtime.platform.VmaFlag;
  * only small pages. Confined to the tracer thread.
  */
 public final class HugePages {
+    /** Max size of the pages that one call creates. */
+    private static final long POPULATED_BYTES = 16 << 20;
 
     private static final Path SETTING = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
@@ -126,5 +128,14 @@ public final class HugePages {
             }
         }
         return pages;
+    }
+
+    /** Lets a process create the pages of the runs that can have huge pages. Changes no byte. */
+    public static void populate(Iterable<PageRun> runs, StagedMemory.Calls calls) {
+        for (PageRun run : runs) {
+            for (long start = run.start(); run.end() - start >= HUGE_PAGE_BYTES; start += POPULATED_BYTES) {
+                calls.call(Nr.MADVISE, start, Math.min(POPULATED_BYTES, run.end() - start), MADV_POPULATE_WRITE);
+            }
+        }
     }
 }

@@ -59,6 +59,12 @@ public final class StagedMemory implements AutoCloseable {
         long call(int nr, long... arguments);
     }
 
+    /** Copies bytes of the runtime to an address of the process. */
+    public interface Copier {
+        /** Returns the number of copied bytes, or a negative errno. */
+        long copy(long place, long from, long length);
+    }
+
     private record Places(List<MemoryArea> areas, List<Long> addresses) {
         long of(long address) {
             int index = MemoryArea.indexAt(areas, address);
@@ -182,6 +188,11 @@ public final class StagedMemory implements AutoCloseable {
 
     /** Stores bytes of the runtime as the content of an address of the program. */
     public void write(long address, long from, long length) throws IOException {
+        write(address, from, length, (place, start, bytes) -> memory.copy(true, place, start, bytes));
+    }
+
+    /** Like {@link #write(long, long, long)}, for a caller that has a quicker way into the process. */
+    public void write(long address, long from, long length, Copier copier) throws IOException {
         Places now = places;
         for (long done = 0; done < length; ) {
             int index = MemoryArea.indexAt(now.areas(), address + done);
@@ -189,12 +200,17 @@ public final class StagedMemory implements AutoCloseable {
                 throw new IOException("a page lies outside of the announced memory");
             }
             long bytes = Math.min(length - done, now.areas().get(index).end() - address - done);
-            long written = memory.copy(true, now.of(address + done), from + done, bytes);
+            long written = copier.copy(now.of(address + done), from + done, bytes);
             if (written < 0) {
                 throw new IOException("the process that receives the memory has ended, or has no memory left");
             }
             done += written;
         }
+    }
+
+    /** Lets the process create the pages of its long runs, so that a writer in another thread needs no page faults. */
+    public synchronized void createPages() {
+        HugePages.populate(places.of(staged), calls);
     }
 
     /**

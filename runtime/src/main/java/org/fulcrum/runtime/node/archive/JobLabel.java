@@ -29,10 +29,6 @@ record JobLabel(
         command = PlainText.shortened(command, MAX_CHARS);
     }
 
-    JobLabel(String id, String slurmId, String name, String command, int uid, String user, int firstPid) {
-        this(id, slurmId, name, command, uid, user, firstPid, false);
-    }
-
     static JobLabel of(Job job) {
         return new JobLabel(
                 job.id(),

@@ -31,6 +31,12 @@ public final class ProtectedJobs implements AutoCloseable {
 
     private static final int OVERDUE_INTERVALS = 3;
 
+    /** A new job gets its guard by a resume. */
+    private static final long FIRST_GUARDED_EPOCH = 2;
+
+    /** The time that a new job gets to start its program. */
+    private static final long MIN_FIRST_MILLIS = 500;
+
     private final JobRegistry registry;
     private final JobMoves moves;
     private final JobEvents events;
@@ -125,12 +131,18 @@ public final class ProtectedJobs implements AutoCloseable {
                 job.id(),
                 (_, last) -> last != null && last.epoch == job.epoch()
                         ? last
-                        : new Schedule(
-                                job.epoch(),
-                                now,
-                                now + job.protection().getFirst().intervalMillis(),
-                                "",
-                                ""));
+                        : new Schedule(job.epoch(), now, now + firstDelayMillis(job), "", ""));
+    }
+
+    /**
+     * The checkpoint of a new job has none of its work. An early second one also shows soon whether the job has an
+     * obstacle.
+     */
+    static long firstDelayMillis(Job job) {
+        long interval = job.protection().getFirst().intervalMillis();
+        return job.epoch() == FIRST_GUARDED_EPOCH
+                ? Math.min(interval, Math.max(MIN_FIRST_MILLIS, interval / 10))
+                : interval;
     }
 
     private void tend(Job job) {

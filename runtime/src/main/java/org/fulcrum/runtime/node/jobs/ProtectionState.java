@@ -7,7 +7,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 
 /**
- * What a node knows about the protection of one of its jobs at one moment. Does no I/O.
+ * The protection of one job at one moment, as its home node knows it. Does no I/O.
  *
  * @param status empty if the job has no guard
  * @param failure why the latest checkpoint has failed; empty after a success

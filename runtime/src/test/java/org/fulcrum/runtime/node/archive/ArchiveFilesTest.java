@@ -37,7 +37,7 @@ class ArchiveFilesTest {
     private static final Visibility ROOT = new Visibility(Caller.runtimeOf("n1"), true);
     private static final Caller BOB = new Caller("bob", Role.OWNER, "n1", 6);
 
-    private static final JobLabel RENDER = new JobLabel("j-a", "12", "render", "sh secret", 5, "ann", 7);
+    private static final JobLabel RENDER = new JobLabel("j-a", "12", "render", "sh secret", 5, "ann", 7, false);
 
     private final long now = System.currentTimeMillis();
 

@@ -369,7 +369,7 @@ class LossReviewTest {
 
     @Test
     void lostJobHasOneEventWithItsName() {
-        JobLabel render = new JobLabel("j-a", "12", "render", "bash slurm_script", 0, "root", 5);
+        JobLabel render = new JobLabel("j-a", "12", "render", "bash slurm_script", 0, "root", 5, false);
         rosters.add(new Roster("n2", 1, List.of(new Roster.Entry(render, Set.of(5, 6), "")), Set.of(7)));
         report("n1", 1, 2);
         report(

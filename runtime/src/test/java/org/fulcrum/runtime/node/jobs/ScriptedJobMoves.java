@@ -46,7 +46,7 @@ public final class ScriptedJobMoves implements JobMoves {
 
     @Override
     public JobCheckpoints checkpoints() {
-        throw new UnsupportedOperationException("the script protects no job");
+        return new NoCheckpoints();
     }
 
     @Override
