@@ -153,8 +153,8 @@ public final class Rollback implements AutoCloseable {
     private void undo(UndoRecord record) throws IOException {
         removeProbes(FileCalls.parent(record.path()));
 
-        // Only the steps on contents can be repeated in any number.
-        if (record.kind() != UndoRecord.Kind.BYTES && record.kind() != UndoRecord.Kind.STATUS) {
+        // Only the steps on contents can be repeated in any number. The mode of a directory may forbid earlier steps.
+        if (!record.isOfContent()) {
             closeContent();
             progress.reach(log, record.position());
         }

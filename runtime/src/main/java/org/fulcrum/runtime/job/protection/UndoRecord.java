@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.job.protection;
 
+import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -29,5 +32,10 @@ record UndoRecord(
 
     String text() {
         return new String(data, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns whether the record concerns only the bytes or the status of a regular file. */
+    boolean isOfContent() {
+        return kind == Kind.BYTES || kind == Kind.STATUS && (mode & S_IFMT) == S_IFREG;
     }
 }

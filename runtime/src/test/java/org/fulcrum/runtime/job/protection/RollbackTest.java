@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -97,6 +98,33 @@ class RollbackTest {
             if (!storage.equals(base)) {
                 remove(storage);
             }
+        }
+    }
+
+    /** The saved file is a copy on another file system, so it outlasts its return. */
+    @Test
+    void rollbackContinuesAfterItHasMadeADirectoryReadOnly(@TempDir Path base) throws IOException {
+        Path storage = Files.createTempDirectory(Path.of("/dev/shm"), "rollback");
+        try (GuardedProgram program = new GuardedProgram(base, storage)) {
+            program.run("os.mkdir('d'); print('old', file=open('d/f', 'w')); os.chmod('d', 0o500)");
+            SortedMap<String, String> expected = program.tree();
+            long first = program.checkpoint();
+            program.run("open('new', 'w'); os.chmod('d', 0o700); os.unlink('d/f')");
+            program.crash();
+            Path directory = program.work.resolve("d");
+
+            assertThrows(
+                    InterruptedIOException.class,
+                    () -> program.rollBack(first, PLAIN, () -> {
+                        if (!Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OWNER_WRITE)) {
+                            throw new InterruptedIOException();
+                        }
+                    }));
+
+            assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}));
+            assertEquals(expected, program.tree());
+        } finally {
+            remove(storage);
         }
     }
 
