@@ -31,6 +31,11 @@ public final class JobFindings {
         processesByCause.computeIfAbsent(cause, _ -> new LinkedHashSet<>()).add(pid);
     }
 
+    /** Adds the findings of another collection. */
+    public void addAll(JobFindings others) {
+        others.processesByCause.forEach((cause, pids) -> pids.forEach(pid -> add(cause, pid)));
+    }
+
     /** Removes the blockers that an earlier examination has not found. */
     public void retainBlockersOf(JobFindings earlier) {
         processesByCause

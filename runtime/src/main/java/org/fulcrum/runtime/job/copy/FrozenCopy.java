@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.holding.FileLock;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
@@ -136,16 +137,17 @@ public record FrozenCopy(Path directory) {
         }
         service.resume(deputies);
         deputies.forEach(deputy -> recordOf(deputy).clearUndo());
-        for (Map.Entry<ProcessId, ProcessImage> other : others.entrySet()) {
-            ProcessId process = other.getKey();
-            try {
-                if (process.isAlive()) {
-                    HomeProcess.restore(process.pid(), other.getValue(), recordOf(process));
-                }
-            } catch (RuntimeException e) {
-                if (!process.awaitEnd(1_000)) {
-                    throw e;
-                }
+        MemberWorkers.forEach(List.copyOf(others.entrySet()), other -> resume(other.getKey(), other.getValue()));
+    }
+
+    private void resume(ProcessId process, ProcessImage threads) {
+        try {
+            if (process.isAlive()) {
+                HomeProcess.restore(process.pid(), threads, recordOf(process));
+            }
+        } catch (RuntimeException e) {
+            if (!process.awaitEnd(1_000)) {
+                throw e;
             }
         }
     }

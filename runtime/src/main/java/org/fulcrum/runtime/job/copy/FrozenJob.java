@@ -23,6 +23,7 @@ import org.fulcrum.runtime.job.examination.ContainerFiles;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.JobInventory;
 import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.MemberFiles;
 import org.fulcrum.runtime.job.holding.Relay;
@@ -87,10 +88,7 @@ public final class FrozenJob {
      */
     public static FrozenJob capture(UserAgent agent, Examination found, List<FrozenMember> frozen, HeadStart sent) {
         JobInventory inventory = found.inventory();
-        List<Captured> members;
-        try (MemberWorkers workers = new MemberWorkers(Runtime.getRuntime().availableProcessors())) {
-            members = workers.map(frozen, member -> capture(member, inventory, sent));
-        }
+        List<Captured> members = MemberWorkers.map(frozen, member -> capture(member, inventory, sent));
         Map<Integer, ForkedPages.Relative> living = new HashMap<>();
         members.forEach(one -> living.put(
                 one.member.pid(), new ForkedPages.Relative(one.member.pid(), one.frozen.pid(), one.process)));

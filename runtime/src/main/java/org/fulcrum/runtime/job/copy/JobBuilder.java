@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.abi.VdsoImage;
@@ -16,11 +19,14 @@ import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.family.EarlyFamily;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.job.family.Kinship;
+import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.image.Entries;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.image.PackedPages;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.files.FileHashes;
@@ -152,42 +158,58 @@ public final class JobBuilder implements AutoCloseable {
         memory.passToChildren();
     }
 
-    /** Completes one process while the next one gets its memory. Parents must be complete before their children. */
+    /** Builds several processes at a time. Parents must be complete before their children. */
     private List<FrozenCopy.Locks> readMembers(ImageReader reader, JobImage image, NewFamily processes, NewFiles files)
             throws IOException {
         List<FrozenCopy.Locks> locks = new ArrayList<>();
         VdsoImage vdso = new VdsoImage(image.time().vdso());
-        try (MemberWorkers completion = new MemberWorkers(1)) {
+        Map<Integer, Integer> parents =
+                image.family().stream().collect(Collectors.toMap(Kinship::pid, Kinship::parent));
+        Map<Integer, CompletableFuture<?>> completions = new HashMap<>();
+        try (MemberWorkers workers = new MemberWorkers()) {
             for (JobImage.Member member : image.members()) {
                 CapturedProcess captured = participant.adapt(
                         ImageCodec.capturedProcess(new FrameReader(reader.readRecord(Entries.process(member.pid())))));
-                NewMember process = new NewMember(processes, member, user, files, captured, vdso);
-                ProcessId id = ProcessId.of(process.localPid());
-                try {
-                    process.createMappings(adoption(member.pid(), captured));
-                    reader.readPages(Entries.pages(member.pid()), process);
-                    completion.awaitAll();
-                } catch (IOException | RuntimeException | Error e) {
-                    process.close();
-                    throw e;
-                }
-                completion.start(() -> {
-                    try (process) {
+                ProcessId id = ProcessId.of(processes.agent(member.pid()).localPid());
+                Supplier<NewMember> filled = readMemory(
+                        reader,
+                        member.pid(),
+                        captured,
+                        () -> new NewMember(processes, member, user, files, captured, vdso));
+                Optional<CompletableFuture<?>> parent =
+                        Optional.ofNullable(parents.get(member.pid())).map(completions::get);
+                completions.put(member.pid(), workers.start(() -> {
+                    try (NewMember process = filled.get()) {
+                        parent.ifPresent(MemberWorkers::await);
                         place.copy
                                 .recordOf(id)
                                 .saveUndo(process.complete(image.time().rawLead()));
                     }
-                });
+                }));
                 if (member.isDeputy()) {
                     bodyOffers.put(id, member.bodyOffer());
                 }
                 if (!member.files().locks().isEmpty()) {
                     locks.add(new FrozenCopy.Locks(id, member.files().locks()));
                 }
+                workers.throwFailure();
             }
-            completion.awaitAll();
+            workers.awaitAll();
         }
         return locks;
+    }
+
+    /** Reads the pages of a process. Returns the work that remains until the process has them. */
+    private Supplier<NewMember> readMemory(
+            ImageReader reader, int pid, CapturedProcess captured, Supplier<NewMember> creation) throws IOException {
+        Adoption adoption = adoption(pid, captured);
+        if (PackedPages.fits(captured.pageRuns())) {
+            PackedPages pages = new PackedPages(captured.pageRuns());
+            reader.readPages(Entries.pages(pid), pages);
+            return () -> creation.get().fill(adoption, process -> pages.moveInto(process.localPid()));
+        }
+        NewMember large = creation.get().fill(adoption, process -> reader.readPages(Entries.pages(pid), process));
+        return () -> large;
     }
 
     private Adoption adoption(int pid, CapturedProcess captured) throws IOException {

@@ -303,9 +303,11 @@ public final class NewFamily implements AutoCloseable {
             ThreadRebuild.create(process, List.of(tid));
             return;
         }
-        keeper.write(LAST_PID, Integer.toString(tid - 1));
-        ThreadRebuild.createWithNextId(process, tid);
-        keeper.write(LAST_PID, lastPid);
+        synchronized (this) {
+            keeper.write(LAST_PID, Integer.toString(tid - 1));
+            ThreadRebuild.createWithNextId(process, tid);
+            keeper.write(LAST_PID, lastPid);
+        }
     }
 
     /** Returns the agent with a pid of the job. */

@@ -53,7 +53,8 @@ import org.fulcrum.runtime.platform.FileIdentity;
 
 /**
  * Creates and opens the files of a job at its new home, as the job's user. The methods return descriptors of the
- * runtime. Must be closed before the job resumes, or its pipes would never end.
+ * runtime. Must be closed before the job resumes, or its pipes would never end. The methods for single processes are
+ * thread-safe.
  */
 public final class NewFiles implements AutoCloseable {
     private static final int PIPE_BYTES = 64 << 10;
@@ -248,7 +249,7 @@ public final class NewFiles implements AutoCloseable {
     }
 
     /** Returns the open file for a descriptor of the job. */
-    int openFile(MemberFiles.Descriptor descriptor) {
+    synchronized int openFile(MemberFiles.Descriptor descriptor) {
         OpenFile file = describe(descriptor);
         boolean isInput = file.isInput(descriptor.number());
         return switch (file.content()) {
@@ -274,7 +275,7 @@ public final class NewFiles implements AutoCloseable {
         return files.get(file);
     }
 
-    int executable(int file) {
+    synchronized int executable(int file) {
         return opened.computeIfAbsent(Integer.toString(file), _ -> holdings.reopen(file, O_RDONLY));
     }
 

@@ -82,8 +82,24 @@ public final class NewMember implements ImageReader.Member, AutoCloseable {
         return process.pid();
     }
 
-    /** Creates the mappings. The pages must follow. */
-    void createMappings(Adoption adoption) {
+    /** Gives a process its pages. */
+    interface Pages<X extends Exception> {
+        void writeInto(NewMember process) throws X;
+    }
+
+    /** Creates the mappings with their pages. Closes this object after a failure. */
+    <X extends Exception> NewMember fill(Adoption adoption, Pages<X> pages) throws X {
+        try {
+            createMappings(adoption);
+            pages.writeInto(this);
+            return this;
+        } catch (Exception | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void createMappings(Adoption adoption) {
         ProcessImage image = captured.image();
         tracer.run(() -> {
             process.seizeAll(Ptrace.OPTIONS_BODY);

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.family.FamilyPlan;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberChecks;
+import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.holding.CallerStreams;
 import org.fulcrum.runtime.job.holding.Description;
 import org.fulcrum.runtime.job.holding.FileLock;
@@ -101,6 +102,7 @@ public final class JobInventory implements AutoCloseable {
                         .size()
                 - 1;
         forEach(members, this::readProcess);
+        MemberWorkers.map(List.copyOf(tables.keySet()), this::checkRights).forEach(findings::addAll);
         try {
             List<FamilyPlan.Birth> unusedPlan = FamilyPlan.of(family, PidNamespace.innerId(scope.firstPid()));
         } catch (IllegalArgumentException e) {
@@ -170,15 +172,24 @@ public final class JobInventory implements AutoCloseable {
         }
     }
 
-    /** A running process may end or change at any step. */
     private void forEach(Set<Integer> pids, Reading reading) {
-        for (int pid : pids) {
-            try {
-                reading.of(pid);
-            } catch (IOException | KernelException e) {
-                findings.block(Obstacle.BUSY, pid, "it could not be examined (" + e.getMessage() + "); try again");
-            }
+        pids.forEach(pid -> attempt(pid, reading, findings));
+    }
+
+    /** A running process may end or change at any step. */
+    private static void attempt(int pid, Reading reading, JobFindings found) {
+        try {
+            reading.of(pid);
+        } catch (IOException | KernelException e) {
+            found.block(Obstacle.BUSY, pid, "it could not be examined (" + e.getMessage() + "); try again");
         }
+    }
+
+    private JobFindings checkRights(int pid) {
+        JobFindings found = new JobFindings();
+        int mountModel = containers.of(pid).map(Containers.Found::firstPid).orElse(scope.mountModel());
+        attempt(pid, _ -> MemberChecks.check(pid, mountModel, scope, found), found);
+        return found;
     }
 
     private void readProcess(int pid) throws IOException {
@@ -203,11 +214,7 @@ public final class JobInventory implements AutoCloseable {
         pidsInJob.put(pid, family.getLast().pid());
         containers.add(pid, parent, family.getLast());
         if (!isZombie) {
-            MemberChecks.check(
-                    pid,
-                    containers.of(pid).map(Containers.Found::firstPid).orElse(scope.mountModel()),
-                    scope,
-                    findings);
+
             readDescriptors(pid);
         }
     }

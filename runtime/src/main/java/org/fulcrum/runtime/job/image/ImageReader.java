@@ -44,4 +44,9 @@ public interface ImageReader {
             long unusedSize = readContent(name, memory);
         }
     }
+
+    /** Like {@link #readPages(String, Member)}, for a process that need not be ready for its pages. */
+    default void readPages(String name, PackedPages pages) throws IOException {
+        pages.readFrom(this, name);
+    }
 }

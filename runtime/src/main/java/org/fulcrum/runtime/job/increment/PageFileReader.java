@@ -7,14 +7,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.job.copy.JobBuilder;
-import org.fulcrum.runtime.job.copy.MemberWorkers;
 import org.fulcrum.runtime.job.copy.NewFiles;
 import org.fulcrum.runtime.job.copy.Staging;
 import org.fulcrum.runtime.job.family.EarlyFamily;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.image.Entries;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.JobImage;
@@ -73,8 +74,9 @@ public final class PageFileReader implements JobBuilder.StagingSource, AutoClose
                     copy.index(),
                     copiesByEntry.computeIfAbsent(copy.entry(), _ -> NewFiles.createMemory(place.agent, "copy")));
         }
-        try (MemberWorkers creation = new MemberWorkers(1)) {
-            memories.values().forEach(memory -> creation.start(memory::createPages));
+        try (MemberWorkers creation = new MemberWorkers()) {
+            CompletableFuture<?> unusedEnd =
+                    creation.start(() -> memories.values().forEach(StagedMemory::createPages));
             readFiles();
             creation.awaitAll();
         }

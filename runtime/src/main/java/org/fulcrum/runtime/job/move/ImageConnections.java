@@ -5,12 +5,14 @@ import java.util.function.LongConsumer;
 import org.fulcrum.runtime.job.image.Content;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.ImageWriter;
+import org.fulcrum.runtime.job.image.PackedPages;
+import org.fulcrum.runtime.linux.memory.PageTransferRunner;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.platform.PageRuns;
 
 /**
- * The image of a job on its way between two nodes. The processes send and receive their pages themselves, over a
- * connection of their own. The first pages wait until the new home has created the files, which may take long.
+ * The image of a job on its way between two nodes. Pages have a connection of their own. Large processes send and
+ * receive their pages themselves. The first pages wait until the new home has created the files, which may take long.
  */
 final class ImageConnections implements ImageWriter, ImageReader {
     private final JobLink link;
@@ -49,7 +51,14 @@ final class ImageConnections implements ImageWriter, ImageReader {
             JobMessage unusedCreated = link.receive(JobMessage.Done.class);
             hasPages = true;
         }
-        process.send(pages, runs, progress);
+        if (PackedPages.fits(runs)) {
+            PackedPages packed = new PackedPages(runs);
+            packed.readFrom(process.pid());
+            PageTransferRunner.send(pages, runs, packed.bytes());
+            progress.accept(runs.bytes());
+        } else {
+            process.send(pages, runs, progress);
+        }
     }
 
     /** Reports that the files exist. */
@@ -60,5 +69,10 @@ final class ImageConnections implements ImageWriter, ImageReader {
     @Override
     public void readPages(String name, ImageReader.Member process) throws IOException {
         process.receive(pages);
+    }
+
+    @Override
+    public void readPages(String name, PackedPages packed) throws IOException {
+        PageTransferRunner.receive(pages, packed.runs(), packed.bytes());
     }
 }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.move;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,12 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenMember;
+import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -91,8 +94,8 @@ final class JobFreeze implements AutoCloseable {
             }
             freezeDeputies(members);
             // Parents come first: after vfork(2), a parent stops only when its child has started a program.
-            for (int pid : ProcFs.parentsFirst(members)) {
-                freezeProcess(ProcessId.of(pid));
+            for (List<Integer> generation : ProcFs.generations(members)) {
+                freezeTogether(generation);
             }
             earlier = members;
         }
@@ -111,11 +114,29 @@ final class JobFreeze implements AutoCloseable {
         }
     }
 
-    private void freezeProcess(ProcessId process) throws MoveFailed {
-        int pid = process.pid();
-        if (frozen.containsKey(pid) || !ProcFs.hasFirstThread(pid, process.startTicks())) {
-            return;
+    private void freezeTogether(List<Integer> pids) throws MoveFailed {
+        List<ProcessId> running = new ArrayList<>();
+        for (int pid : pids) {
+            ProcessId process = ProcessId.of(pid);
+            if (!frozen.containsKey(pid) && ProcFs.hasFirstThread(pid, process.startTicks()) && !takeDeputy(process)) {
+                running.add(process);
+            }
         }
+        for (ProcessId process : running) {
+            requireStoppable(process.pid());
+        }
+        Map<Integer, FrozenMember> stopped = new ConcurrentSkipListMap<>();
+        try {
+            MemberWorkers.forEach(
+                    running, process -> stop(process).ifPresent(member -> stopped.put(process.pid(), member)));
+        } finally {
+            frozen.putAll(stopped);
+        }
+    }
+
+    /** Claims a process. Returns false if it is no deputy, and so must still be frozen. */
+    private boolean takeDeputy(ProcessId process) throws MoveFailed {
+        int pid = process.pid();
         handover.claim(process);
         while (!deputies.containsKey(pid)
                 && context.managed(pid)
@@ -127,19 +148,21 @@ final class JobFreeze implements AutoCloseable {
         FrozenMember deputy = deputies.remove(pid);
         if (deputy != null) {
             frozen.put(pid, deputy);
-            return;
         }
-        requireStoppable(pid);
+        return deputy != null;
+    }
+
+    /** Returns empty if the process has ended. */
+    private Optional<FrozenMember> stop(ProcessId process) {
         try {
-            frozen.put(
-                    process.pid(),
-                    new FrozenMember(
-                            process.pid(), handover.copy().recordOf(process), () -> mailboxes.seal(process.pid())));
+            return Optional.of(new FrozenMember(
+                    process.pid(), handover.copy().recordOf(process), () -> mailboxes.seal(process.pid())));
         } catch (RuntimeException e) {
             if (!process.awaitEnd(EXIT_TIMEOUT_MILLIS)) {
                 throw e;
             }
             handover.copy().recordOf(process).clearUndo();
+            return Optional.empty();
         }
     }
 
@@ -151,10 +174,9 @@ final class JobFreeze implements AutoCloseable {
     /** Hands the processes over to their {@code FrozenCopy}. */
     void leaveWaiting() {
         closedNetwork = Optional.empty();
-        for (FrozenMember member : members()) {
-            frozen.remove(member.pid());
-            member.leaveWaiting();
-        }
+        List<FrozenMember> all = members();
+        frozen.clear();
+        MemberWorkers.forEach(all, FrozenMember::leaveWaiting);
     }
 
     @Override
@@ -170,13 +192,13 @@ final class JobFreeze implements AutoCloseable {
         frozen.putAll(deputies);
         deputies.clear();
         mailboxes.unseal(members().stream().map(FrozenMember::id).toList());
-        for (FrozenMember member : members()) {
+        MemberWorkers.forEach(members(), member -> {
             try {
                 member.thaw();
             } catch (RuntimeException e) {
                 LOG.debug("process {} must resume from its record", member.pid(), e);
             }
-        }
+        });
         frozen.clear();
     }
 }

@@ -11,7 +11,7 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenMember;
-import org.fulcrum.runtime.job.copy.MemberWorkers;
+import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -114,8 +114,8 @@ record StayingRanks(JobContext context, Optional<String> target) {
     }
 
     private static <M, E extends Exception> Optional<E> firstFailure(List<M> members, Function<M, Optional<E>> work) {
-        try (MemberWorkers workers = new MemberWorkers(Math.max(1, members.size()))) {
-            return workers.map(members, work).stream().flatMap(Optional::stream).findFirst();
-        }
+        return MemberWorkers.map(members, MemberWorkers.MAX_THREADS, work).stream()
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 }

@@ -13,10 +13,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.image.Content;
 import org.fulcrum.runtime.job.image.Entries;
 import org.fulcrum.runtime.job.image.ImageWriter;
@@ -95,15 +95,10 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     }
 
     private void awaitTasks(int maxOpen) {
-        try {
-            while (tasks.size() > maxOpen
-                    || !tasks.isEmpty() && tasks.getFirst().isDone()) {
-                gate.complete(true);
-                tasks.getFirst().join();
-                tasks.removeFirst();
-            }
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        while (tasks.size() > maxOpen || !tasks.isEmpty() && tasks.getFirst().isDone()) {
+            gate.complete(true);
+            MemberWorkers.await(tasks.getFirst());
+            tasks.removeFirst();
         }
     }
 

@@ -40,7 +40,7 @@ public final class PageTransfer {
     private static final int HEADER_BYTES = 56;
 
     /** Max bytes per call if the bandwidth is limited. */
-    private static final long LIMITED_BYTES = 1 << 20;
+    static final long LIMITED_BYTES = 1 << 20;
 
     private final TracedProcess process;
     private final int fd;

@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.linux.net.StreamSocket;
+import org.fulcrum.runtime.linux.sys.Bandwidth;
 import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
 import org.fulcrum.runtime.linux.trace.Tracer;
@@ -52,6 +54,32 @@ public final class PageTransferRunner {
             PageRuns destination = tracer.call(() -> layout.destination(ranges));
             run(tracer, process, socket, Direction.RECEIVE, destination, done -> progress.accept(earlierBytes + done));
         });
+    }
+
+    /** Sends the only round of a process from the memory of the runtime, and frees that memory. */
+    public static void send(StreamSocket socket, PageRuns pages, NativeMemory packed) throws IOException {
+        setTimeouts(socket);
+        new PageRound(pages, true).write(socket);
+        try {
+            for (long done = 0; done < pages.bytes(); done += PageTransfer.LIMITED_BYTES) {
+                long bytes = Math.min(PageTransfer.LIMITED_BYTES, pages.bytes() - done);
+                if (Bandwidth.OF_NODE.isLimited()) {
+                    Bandwidth.OF_NODE.await(bytes);
+                }
+                socket.write(packed.at(done), bytes);
+            }
+        } finally {
+            packed.discard();
+        }
+    }
+
+    /** Receives the only round of a process into the memory of the runtime. */
+    public static void receive(StreamSocket socket, PageRuns announced, NativeMemory packed) throws IOException {
+        setTimeouts(socket);
+        if (!PageRound.read(socket).equals(new PageRound(announced, true))) {
+            throw new IOException("a round has other pages than the image lists");
+        }
+        socket.readFully(packed.address(), Math.toIntExact(announced.bytes()));
     }
 
     private static void setTimeouts(StreamSocket socket) throws IOException {

@@ -12,14 +12,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
@@ -43,6 +45,9 @@ public final class ProcFs {
      * Beginning of the name of a file in memory that is a copy of a home node's file. The path of that file follows.
      */
     public static final String COPY_NAME = "fulcrum-copy:";
+
+    /** Pids that are used again during a search could form a circle. */
+    private static final int MAX_DEPTH = 100_000;
 
     private ProcFs() {}
 
@@ -352,12 +357,22 @@ public final class ProcFs {
 
     /** Sorts processes, so that each one comes after its ancestors. */
     public static List<Integer> parentsFirst(Set<Integer> pids) {
-        Map<Integer, Integer> depths = pids.stream()
-                .collect(Collectors.toMap(pid -> pid, pid -> withAncestors(pid).size()));
-        return pids.stream()
+        return generations(pids).stream().flatMap(List::stream).toList();
+    }
+
+    /** Groups processes by the number of their ancestors, fewest first. Each group is sorted. */
+    public static List<List<Integer>> generations(Set<Integer> pids) {
+        Map<Integer, Integer> parents = new HashMap<>();
+        Function<Integer, Long> depth = pid -> Stream.iterate(
+                        pid,
+                        next -> next > 0,
+                        next -> parents.computeIfAbsent(next, _ -> parent(next).orElse(0)))
+                .limit(MAX_DEPTH)
+                .count();
+        return List.copyOf(pids.stream()
                 .sorted()
-                .sorted(Comparator.comparingInt(pid -> depths.getOrDefault(pid, 0)))
-                .toList();
+                .collect(Collectors.groupingBy(depth, TreeMap::new, Collectors.toList()))
+                .values());
     }
 
     /** Identifies this boot of the machine or of the container. */

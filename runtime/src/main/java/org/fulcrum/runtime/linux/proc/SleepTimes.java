@@ -49,6 +49,7 @@ public final class SleepTimes {
 
     private final int pid;
     private final Map<Integer, Sleep> sleeps = new HashMap<>();
+    private final List<LastRun> runs = new ArrayList<>();
 
     private SleepTimes(int pid) {
         this.pid = pid;
@@ -57,18 +58,25 @@ public final class SleepTimes {
     /** Reads the waiting times of all threads of a running process. */
     public static SleepTimes of(int pid) {
         SleepTimes times = new SleepTimes(pid);
-        List<LastRun> runs = new ArrayList<>();
         for (int tid : ProcFs.threads(pid)) {
-            times.lastRun(tid).ifPresent(runs::add);
+            times.lastRun(tid).ifPresent(times.runs::add);
+        }
+        return times;
+    }
+
+    /** Few moves need the clocks. A later reading can only make a wait seem shorter. */
+    private void convertRuns() {
+        if (runs.isEmpty()) {
+            return;
         }
         Map<Integer, Long> clocks = clocks(runs.stream().map(LastRun::processor).collect(Collectors.toSet()));
         for (LastRun run : runs) {
             Long clock = clocks.get(run.processor());
             if (clock != null) {
-                times.sleeps.put(run.tid(), new Sleep(run.waits(), clock + run.nanos()));
+                sleeps.putIfAbsent(run.tid(), new Sleep(run.waits(), clock + run.nanos()));
             }
         }
-        return times;
+        runs.clear();
     }
 
     private Optional<LastRun> lastRun(int tid) {
@@ -146,6 +154,7 @@ public final class SleepTimes {
      * @param timeoutNanos timeout of the interrupted call, in nanoseconds
      */
     public long waitedNanos(int tid, long timeoutNanos) {
+        convertRuns();
         Sleep sleep = sleeps.get(tid);
         if (sleep == null) {
             return 0;

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
@@ -35,6 +36,12 @@ public final class Tracer implements AutoCloseable {
 
     /** Interval in which a wait for the tracer, or for a task at home, checks whether the process was killed. */
     private static final long KILL_CHECK_MILLIS = 100;
+
+    /** With more idle tracers at home, each of them checks less often, but at least every 2 s. */
+    private static final int MAX_QUICK_TRACERS = 8;
+
+    private static final long MAX_KILL_CHECK_MILLIS = 2_000;
+    private static final AtomicInteger IDLE_AT_HOME = new AtomicInteger();
 
     private final int pid;
     private final boolean endsWithProcess;
@@ -195,7 +202,7 @@ public final class Tracer implements AutoCloseable {
             if (!endsWithProcess) {
                 return tasks.take();
             }
-            Runnable task = tasks.poll(KILL_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            Runnable task = pollAtHome();
             if (task == null && hasEnded(pid)) {
                 closed = true;
             }
@@ -246,6 +253,15 @@ public final class Tracer implements AutoCloseable {
         post(() -> {});
         if (watch == null) {
             thread.interrupt();
+        }
+    }
+
+    private @Nullable Runnable pollAtHome() throws InterruptedException {
+        long millis = KILL_CHECK_MILLIS * IDLE_AT_HOME.incrementAndGet() / MAX_QUICK_TRACERS;
+        try {
+            return tasks.poll(Math.clamp(millis, KILL_CHECK_MILLIS, MAX_KILL_CHECK_MILLIS), TimeUnit.MILLISECONDS);
+        } finally {
+            IDLE_AT_HOME.decrementAndGet();
         }
     }
 }
