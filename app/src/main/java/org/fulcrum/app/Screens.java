@@ -79,7 +79,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
         returns = new ReturnNotices(notices, this::open);
         jobPage = new JobPage(operator, this, notices, clock, fxThread);
         sites = new DetachController(operator, detachModel, notices, fxThread);
-        decisions = new DecisionsController(recommendations, this, notices);
+        decisions = new DecisionsController(recommendations, this, this, notices);
         deaths = new LossNotices(notices, this::showNode);
         chooser = new ChooserLayer(map, mapController);
         search = new SearchLayer(fxThread, background, this::showMatch);
@@ -95,7 +95,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
         programs = choice.addScreen(
                 ScreenName.PROGRAMS,
                 () -> new ProcessesView(operator, this, this, notices, palette, clock.getZone(), fxThread, background));
-        choice.addScreen(ScreenName.DECISIONS, () -> new DecisionsView(recommendations, this, notices));
+        choice.addScreen(ScreenName.DECISIONS, () -> new DecisionsView(recommendations, this, this, notices));
         choice.addScreen(
                 ScreenName.POLICY,
                 () -> new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread)));

@@ -1,9 +1,11 @@
 package org.fulcrum.lab.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.OpenNodes;
@@ -46,6 +48,15 @@ class JobBalanceTest {
                         () -> NodeRuntime.logLines(lab, "n1").reversed());
                 best.finish().requireSuccess();
                 assertEquals(List.of("n1", "n1"), List.of(first.home(), second.home()));
+                Supplier<String> decisions =
+                        () -> lab.fulcrum("n3", "decisions").text();
+                Waits.until(
+                        "n1 recommends the move of a job",
+                        ScriptJob.TIMEOUT,
+                        () -> decisions.get().contains("`fulcrum policy jobMoves=all`"),
+                        decisions::get);
+                assertEquals(List.of("n1", "n1"), List.of(first.home(), second.home()));
+
                 lab.fulcrum("n1", "policy", "jobMoves=all").requireSuccess();
                 Waits.until(
                         "another job leaves",
@@ -54,6 +65,23 @@ class JobBalanceTest {
                 first.finish().requireSuccess();
                 second.finish().requireSuccess();
             }
+        }
+    }
+
+    @Test
+    void recommendedMoveOfAJobCanBeApplied() throws IOException {
+        try (Lab lab = Lab.upWithCpuLimit("t-job-advice", 3, 0.5, "manual");
+                ScriptJob first = new ScriptJob(lab, SCRIPT);
+                ScriptJob second = new ScriptJob(lab, SCRIPT)) {
+            Waits.until(
+                    "a job leaves",
+                    ScriptJob.TIMEOUT,
+                    () -> lab.fulcrum("n3", "decisions", "--apply").text().contains("moved from n1"),
+                    () -> lab.fulcrum("n3", "decisions").text());
+
+            assertNotEquals(first.home(), second.home());
+            first.finish().requireSuccess();
+            second.finish().requireSuccess();
         }
     }
 }

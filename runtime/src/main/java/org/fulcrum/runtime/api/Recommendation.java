@@ -23,8 +23,18 @@ public record Recommendation(
         double gainSeconds,
         long bytes,
         List<String> reasons) {
+    /**
+     * The cause of each recommendation that concerns the whole job of its process. The protocol has no field for this.
+     */
+    public static final String WHOLE_JOB = "leaves a crowded or slow node with its whole job";
+
     /** Copies the list. */
     public Recommendation {
         reasons = List.copyOf(reasons);
+    }
+
+    /** Returns whether the job of the process must get a new home. */
+    public boolean isOfJob() {
+        return cause.equals(WHOLE_JOB);
     }
 }

@@ -318,7 +318,7 @@ public final class Node implements AutoCloseable {
                             new CgroupNodeProbe(speedMonitor::speed),
                             new ProcProcessProbe(),
                             () -> slurm.availability(nodeDrain.availability()),
-                            steering::recommendations,
+                            () -> jobSteering.addTo(steering.recommendations()),
                             membership.clusterState()::rows),
                     report -> {
                         slurm.update(report);

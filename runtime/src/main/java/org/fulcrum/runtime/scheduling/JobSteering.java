@@ -1,16 +1,21 @@
 package org.fulcrum.runtime.scheduling;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
@@ -29,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives new homes to jobs that fork or make many calls, one job at a time. The balance sees such a job as one process.
- * Thread-safe.
+ * If the policy does not allow such a move, the node recommends it. Thread-safe.
  */
 public final class JobSteering {
     private static final Logger LOG = LoggerFactory.getLogger(JobSteering.class);
@@ -37,20 +42,30 @@ public final class JobSteering {
     /** Min time between two rounds, as a multiple of the time that the measurements take. */
     private static final long SLEEP_PER_WORK = 10;
 
+    /** The same two limits if the node can only recommend moves. */
+    private static final long MIN_ADVICE_INTERVAL_MILLIS = 2_000;
+
+    private static final long SLEEP_PER_ADVICE = 100;
+
     private final BalanceInputs inputs;
     private final Jobs jobs;
     private final LongSupplier clockMillis;
     private final AtomicBoolean running = new AtomicBoolean();
     private final Map<String, JobActivity> activities = new HashMap<>();
     private volatile long nextRoundMillis;
+    private volatile Optional<Recommendation> recommendation = Optional.empty();
 
-    /** A job of this node, with its processes. */
-    public record Candidate(String id, int firstPid, Set<Integer> members) {}
+    /**
+     * A job of this node, with its processes. {@code hasBestHome} means that it was started with {@code --home best}.
+     */
+    public record Candidate(String id, int firstPid, Set<Integer> members, boolean hasBestHome) {}
+
+    private record Choice(Decision decision, ProcessView view, Candidate job) {}
 
     /** The jobs of this node. */
     public interface Jobs {
-        /** Returns the jobs that may move automatically. */
-        List<Candidate> candidates(JobAutomation automation);
+        /** Returns the jobs that nodes may place, which are all but those of Slurm. */
+        List<Candidate> candidates();
 
         /** Returns whether the release of a node can take the jobs of this node. */
         boolean canGoTo(String node);
@@ -75,16 +90,9 @@ public final class JobSteering {
         Parameters parameters = inputs.parameters().get();
         if (own.homes().isEmpty()
                 || !own.availability().isOpen()
-                || !parameters.automation().movesProcesses()
-                || clockMillis.getAsLong() < nextRoundMillis) {
-            return;
-        }
-        double maxSpeed = otherNodes().stream()
-                .mapToDouble(known -> known.node().speed())
-                .max()
-                .orElse(0);
-        if (!Balance.canSkipDecision(NodeViews.nodeView(own), maxSpeed, false, parameters)
-                && running.compareAndSet(false, true)) {
+                || Balance.canSkipDecision(NodeViews.nodeView(own), maxSpeed(), false, parameters)) {
+            recommendation = Optional.empty();
+        } else if (clockMillis.getAsLong() >= nextRoundMillis && running.compareAndSet(false, true)) {
             Thread.ofPlatform().daemon().name("job steering").start(() -> {
                 try {
                     runRound(own, parameters);
@@ -95,6 +103,24 @@ public final class JobSteering {
         }
     }
 
+    /** Adds the move of a job that the policy does not allow to the recommendations for single processes. */
+    public List<Recommendation> addTo(List<Recommendation> ofProcesses) {
+        return recommendation
+                .map(job -> Stream.concat(
+                                Stream.of(job),
+                                ofProcesses.stream()
+                                        .filter(other -> !other.process().equals(job.process())))
+                        .toList())
+                .orElse(ofProcesses);
+    }
+
+    private double maxSpeed() {
+        return otherNodes().stream()
+                .mapToDouble(known -> known.node().speed())
+                .max()
+                .orElse(0);
+    }
+
     private List<KnownNode> otherNodes() {
         return inputs.otherNodes(inputs.rows().get()).stream()
                 .filter(known -> jobs.canGoTo(known.node().name()))
@@ -103,18 +129,39 @@ public final class JobSteering {
 
     private void runRound(NodeReport own, Parameters parameters) {
         long startMillis = clockMillis.getAsLong();
-        List<Candidate> candidates = jobs.candidates(parameters.jobMoves());
+        List<Candidate> candidates = jobs.candidates();
         activities.keySet().retainAll(candidates.stream().map(Candidate::id).collect(Collectors.toSet()));
-        List<ProcessView> views =
-                candidates.stream().flatMap(job -> measure(job, own).stream()).toList();
-        nextRoundMillis =
-                startMillis + Math.max(MIN_INTERVAL_MILLIS, SLEEP_PER_WORK * (clockMillis.getAsLong() - startMillis));
+        Map<ProcessView, Candidate> measured = new LinkedHashMap<>();
+        candidates.forEach(
+                job -> measure(job, own, isAllowed(job, parameters)).ifPresent(view -> measured.put(view, job)));
+        long workMillis = clockMillis.getAsLong() - startMillis;
+        nextRoundMillis = startMillis
+                + (candidates.stream().anyMatch(job -> isAllowed(job, parameters))
+                        ? Math.max(MIN_INTERVAL_MILLIS, SLEEP_PER_WORK * workMillis)
+                        : Math.max(MIN_ADVICE_INTERVAL_MILLIS, SLEEP_PER_ADVICE * workMillis));
         if (own.homes().stream()
                 .anyMatch(home ->
                         home.residency() != Residency.AT_HOME && home.node().equals(inputs.self()))) {
             return; // the load still includes a process that leaves
         }
+        Optional<Choice> allowed = choose(own, parameters, measured, job -> isAllowed(job, parameters));
+        recommendation = allowed.isPresent()
+                ? Optional.empty()
+                : choose(own, parameters, measured, job -> !isAllowed(job, parameters))
+                        .map(choice -> recommend(choice, parameters));
+        allowed.ifPresent(choice -> carryOut(choice.decision, choice.view));
+    }
 
+    private static boolean isAllowed(Candidate job, Parameters parameters) {
+        return parameters.automation().movesProcesses() && parameters.jobMoves().allows(job.hasBestHome);
+    }
+
+    private Optional<Choice> choose(
+            NodeReport own, Parameters parameters, Map<ProcessView, Candidate> measured, Predicate<Candidate> isMeant) {
+        List<ProcessView> views = measured.entrySet().stream()
+                .filter(job -> isMeant.test(job.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
         Situation situation = new Situation(
                 NodeViews.nodeView(own),
                 views,
@@ -122,19 +169,36 @@ public final class JobSteering {
                 0,
                 inputs.partnerSites().rules(inputs.rows().get()),
                 RandomGenerator.getDefault().nextDouble());
-        Balance.decide(situation, parameters).stream()
+        return Balance.decide(situation, parameters).stream()
                 .filter(decision -> JobAutomation.pays(decision, parameters))
                 .findFirst()
-                .ifPresent(decision -> carryOut(
-                        decision,
-                        views.stream()
-                                .filter(job -> job.id().equals(decision.process()))
-                                .findFirst()
-                                .orElseThrow()));
+                .flatMap(decision -> measured.entrySet().stream()
+                        .filter(job -> job.getKey().id().equals(decision.process()))
+                        .findFirst()
+                        .map(job -> new Choice(decision, job.getKey(), job.getValue())));
+    }
+
+    private Recommendation recommend(Choice choice, Parameters parameters) {
+        Decision decision = choice.decision;
+        String settings = (parameters.automation().movesProcesses() ? "" : " automation=full")
+                + (parameters.jobMoves().allows(choice.job.hasBestHome)
+                        ? ""
+                        : choice.job.hasBestHome ? " jobMoves=best" : " jobMoves=all");
+        return new Recommendation(
+                new ProcessKey(inputs.self(), choice.job.firstPid),
+                decision.from(),
+                decision.to(),
+                Recommendation.WHOLE_JOB,
+                decision.gainSeconds(),
+                decision.bytes(),
+                Stream.concat(
+                                Stream.of("`fulcrum policy" + settings + "` lets nodes move such jobs automatically"),
+                                decision.reasons().stream())
+                        .toList());
     }
 
     /** Returns the job as one process; empty if its processes must move one by one, or not at all. */
-    private Optional<ProcessView> measure(Candidate job, NodeReport own) {
+    private Optional<ProcessView> measure(Candidate job, NodeReport own, boolean mayMove) {
         Map<Integer, JobActivity.Sample> samples = new HashMap<>();
         job.members()
                 .forEach(pid -> ProcStat.of(pid)
@@ -152,7 +216,8 @@ public final class JobSteering {
             return Optional.empty();
         }
         // A job that needs more than one node gains only if its processes spread.
-        if (activity.callsOften()
+        if (mayMove
+                && activity.callsOften()
                 && activity.demand() <= Math.ceil(own.reading().cpuCount())) {
             managed.forEach(home -> inputs.estimates()
                     .addShortStayReason(

@@ -16,6 +16,7 @@ import org.fulcrum.views.decisions.DecisionsModel.Row;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.ProgramCommands;
 import org.fulcrum.views.kit.data.SnapshotIndex;
@@ -38,11 +39,12 @@ public final class DecisionsView extends VBox implements Screen {
     private final Label keys = Controls.label("caption");
 
     /** Creates a view of the recommendations of a window. The window passes each snapshot to them first. */
-    public DecisionsView(SteadyRecommendations recommendations, ProgramCommands commands, Notice.Board notices) {
+    public DecisionsView(
+            SteadyRecommendations recommendations, ProgramCommands commands, JobCommands jobs, Notice.Board notices) {
         super(12);
         this.recommendations = recommendations;
         model = new DecisionsModel(recommendations, commands);
-        controller = new DecisionsController(recommendations, commands, notices);
+        controller = new DecisionsController(recommendations, commands, jobs, notices);
         getStyleClass().add("decisions-view");
         automationText.setId("decisions-mode");
         Controls.collapseWhenHidden(keys);

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
@@ -135,10 +136,21 @@ public final class SteadyRecommendations {
         return obstacle(latest, recommendation).or(() -> lostBenefit(latest, recommendation));
     }
 
+    /** Returns the id of the job that a recommendation moves as a whole. */
+    Optional<String> jobOf(Recommendation move) {
+        return Optional.ofNullable(cluster)
+                .filter(_ -> move.isOfJob())
+                .flatMap(latest -> latest.jobs().of(move.process()))
+                .map(JobEntry::id);
+    }
+
     private static Optional<String> obstacle(SnapshotIndex latest, Recommendation move) {
         ProcessSnapshot program = latest.snapshot().process(move.process()).orElse(null);
         if (latest.lostPrograms().containsKey(move.process()) && (program == null || latest.isLost(program))) {
             return Optional.of("the program is lost");
+        }
+        if (move.isOfJob() && latest.jobs().of(move.process()).isEmpty()) {
+            return Optional.of("the job has left or ended");
         }
         if (program == null) {
             return Optional.of("the program has ended");

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.ManualClock;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.decisions.DecisionsModel.Row;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +28,7 @@ class DecisionsModelTest {
     private final RecordedCommands commands = new RecordedCommands();
     private final SteadyRecommendations steady = new SteadyRecommendations(clock::millis);
     private final DecisionsModel model = new DecisionsModel(steady, commands);
-    private final DecisionsController controller = new DecisionsController(steady, commands, notice -> {});
+    private final DecisionsController controller = new DecisionsController(steady, commands, commands, notice -> {});
 
     private void applySnapshot(String automation, Recommendation... recommendations) {
         clock.advanceSeconds(10);
@@ -127,5 +129,20 @@ class DecisionsModelTest {
         assertEquals("Automation is full on 2 of 2 nodes: nodes move programs automatically.", model.automationText());
         applySnapshot("manual");
         assertTrue(model.emptyText().contains("no program would save 5 s or more"), model.emptyText());
+    }
+
+    @Test
+    void recommendationForAJobMovesTheWholeJob() {
+        Recommendation ofJob = new Recommendation(KEY, "n1", "n3", Recommendation.WHOLE_JOB, 12.4, 0, List.of());
+        ProcessSnapshot first = Samples.process("n1", 7, "n1");
+        ClusterBuilder cluster = new ClusterBuilder()
+                .nodes(new NodeBuilder("n1").build(), new NodeBuilder("n3").build())
+                .processes(first)
+                .recommendations(ofJob);
+        steady.apply(ScriptedJobs.index(cluster.build(), "admin", ScriptedJobs.job("j-1", first)));
+
+        controller.apply(ofJob);
+
+        assertEquals(List.of("j-1 to n3"), commands.orders);
     }
 }

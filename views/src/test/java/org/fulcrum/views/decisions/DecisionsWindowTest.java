@@ -47,7 +47,7 @@ class DecisionsWindowTest {
 
     @Start
     void start(Stage stage) {
-        view = new DecisionsView(steady, commands, new Toasts());
+        view = new DecisionsView(steady, commands, commands, new Toasts());
         Scene scene = new Scene(view, 1100, 420);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);

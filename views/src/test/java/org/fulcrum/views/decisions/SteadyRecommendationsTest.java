@@ -23,7 +23,7 @@ class SteadyRecommendationsTest {
     private final SteadyRecommendations steady = new SteadyRecommendations(clock::millis);
     private final RecordedCommands commands = new RecordedCommands();
     private final List<Notice> notices = new ArrayList<>();
-    private final DecisionsController controller = new DecisionsController(steady, commands, notices::add);
+    private final DecisionsController controller = new DecisionsController(steady, commands, commands, notices::add);
 
     private static Recommendation to(String node, double gainSeconds) {
         return new Recommendation(PROGRAM.key(), "n1", node, "leaves a crowded node", gainSeconds, 1, List.of());

@@ -11,7 +11,6 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.core.balance.JobAutomation;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.scheduling.JobSteering;
@@ -27,14 +26,14 @@ record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelea
     }
 
     @Override
-    public List<JobSteering.Candidate> candidates(JobAutomation automation) {
+    public List<JobSteering.Candidate> candidates() {
         List<Job> jobs = mover.registry().running().stream()
-                .filter(job -> !job.isOfSlurm() && automation.allows(JobStarts.hasBestHome(job)))
+                .filter(job -> !job.isOfSlurm())
                 .toList();
         Map<String, Set<Integer>> members = mover.registry().members(jobs);
         return jobs.stream()
-                .map(job ->
-                        new JobSteering.Candidate(job.id(), job.firstPid(), members.getOrDefault(job.id(), Set.of())))
+                .map(job -> new JobSteering.Candidate(
+                        job.id(), job.firstPid(), members.getOrDefault(job.id(), Set.of()), JobStarts.hasBestHome(job)))
                 .toList();
     }
 

@@ -285,6 +285,7 @@ final class SnapshotJson {
         json.addProperty("from", r.from());
         json.addProperty("to", r.to());
         json.addProperty("cause", r.cause());
+        json.addProperty("wholeJob", r.isOfJob());
         json.addProperty("gainSeconds", r.gainSeconds());
         json.addProperty("bytes", r.bytes());
         json.add("reasons", words(r.reasons()));

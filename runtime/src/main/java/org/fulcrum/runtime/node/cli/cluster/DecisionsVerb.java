@@ -71,8 +71,9 @@ public final class DecisionsVerb extends Verb {
         JsonArray results = new JsonArray();
         for (JsonElement element : recommendations) {
             JsonObject r = element.getAsJsonObject();
-            JsonObject request = request("migrate");
-            request.addProperty("process", Tables.text(r, "process"));
+            boolean isOfJob = Tables.text(r, "wholeJob").equals("true");
+            JsonObject request = request(isOfJob ? "job-migrate" : "migrate");
+            request.addProperty(isOfJob ? "job" : "process", Tables.text(r, "process"));
             request.addProperty("to", Tables.text(r, "to"));
             JsonObject answer = node.ask(request, Verb::ignoreProgress);
             status = isOk(answer) ? status : ExitStatus.REFUSED;
