@@ -52,6 +52,23 @@ class ScratchFilesTest {
         }
     }
 
+    /** The job changes its files all through both moves, and compares them with a model in its memory. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/tmp", "/dev/shm"})
+    void largeFilesChangeWhileTheyAreCopied(String directory) throws IOException {
+        String files = directory + "/large";
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "$JOB >out 2>&1; cd " + files + "; sha256sum *; rm -r " + files,
+                "/usr/bin/python3 large_files.py " + files)) {
+            job.moveTo("n2");
+            job.moveTo("n3");
+
+            assertEquals(job.finish().text().strip(), job.text("out"));
+            assertEquals(6, job.text("out").lines().count(), () -> job.text("out"));
+        }
+    }
+
     @Test
     void olderFileMovesIfTheJobNamesIt() throws IOException {
         try (ScriptJob job = new ScriptJob(

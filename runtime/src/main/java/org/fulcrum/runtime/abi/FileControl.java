@@ -37,6 +37,9 @@ public final class FileControl {
     public static final int SPLICE_F_NONBLOCK = 2;
     public static final int F_WRLCK = 1;
     public static final int F_UNLCK = 2;
+
+    /** Command of fcntl(2) that chooses the signal for the break of a lease. */
+    public static final int F_SETSIG = 10;
     /** Finds a lock that conflicts with a lock of the process. */
     public static final int F_GETLK = 5;
 
@@ -94,6 +97,15 @@ public final class FileControl {
 
     /** The events of inotify that reading causes: IN_ACCESS, IN_CLOSE_NOWRITE and IN_OPEN. */
     public static final int IN_READS = 0x31;
+
+    /** The events of inotify that a writer causes: IN_MODIFY and IN_CLOSE_WRITE. */
+    public static final int IN_WRITES = 0xa;
+
+    /** Flags of a watch that ends with its first event, and that must not exist yet: IN_ONESHOT and IN_MASK_CREATE. */
+    public static final int IN_NEW_ONESHOT = 0x9000_0000;
+
+    /** Flag of linkat(2). */
+    public static final int AT_SYMLINK_FOLLOW = 0x400;
 
     /** Compares the lists in which two processes note their SEM_UNDO. */
     public static final int KCMP_SYSVSEM = 6;

@@ -226,6 +226,9 @@ public final class Nr {
     /** link(2). */
     public static final int LINK = 86;
 
+    /** linkat(2). */
+    public static final int LINKAT = 265;
+
     /** symlink(2). */
     public static final int SYMLINK = 88;
 

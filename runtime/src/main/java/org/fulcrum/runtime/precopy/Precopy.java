@@ -76,6 +76,13 @@ public final class Precopy implements AutoCloseable {
         return hasRounds ? List.copyOf(sizes.keySet()) : List.of();
     }
 
+    /** Returns whether files of this size are worth rounds. */
+    public static boolean isWorthRounds(long fileBytes, MoveTiming timing) {
+        return SharedMemory.isSupported()
+                && plannerOf(timing)
+                        .beginRound(fileBytes, PrecopyStatus.NONE.bytesPerSecond(), timing.withinMillis() / 1e3);
+    }
+
     private static RoundPlanner plannerOf(MoveTiming timing) {
         return new RoundPlanner(timing.pauseMillis() / 1e3);
     }

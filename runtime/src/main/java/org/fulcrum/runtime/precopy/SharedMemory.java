@@ -22,8 +22,9 @@ import org.fulcrum.runtime.platform.PageRun;
 import org.fulcrum.runtime.platform.PageRuns;
 
 /**
- * Knows which blocks of a file in memory the target has. Page tables show neither a write(2) to such a file nor the
- * writes of a process that has ended. So each scan reads the whole file, and compares fingerprints. Used by one thread.
+ * Knows which blocks of a file in memory, or of a scratch file, the target has. Page tables show neither a write(2) to
+ * such a file nor the writes of a process that has ended. So a scan reads the whole file, and compares fingerprints.
+ * Used by one thread.
  */
 public final class SharedMemory implements AutoCloseable {
     static final int BLOCK_BYTES = 64 << 10;
@@ -38,6 +39,9 @@ public final class SharedMemory implements AutoCloseable {
     private PageRuns unsent = PageRuns.NONE;
     private long size;
 
+    /** Whether the target has all blocks of the last scan. */
+    private boolean isSent;
+
     /** The copy of the file. */
     public interface Target {
         /** Announces writes. */
@@ -48,6 +52,17 @@ public final class SharedMemory implements AutoCloseable {
 
         /** Sets the size, after the writes. */
         void end(long size) throws IOException;
+
+        /** Receives each block that is sent, including its empty pages. */
+        default void noteBlock(long offset, ByteBuffer bytes) {}
+
+        /**
+         * Returns false if the file has not changed since the previous call. The answer must be certain if the job is
+         * frozen.
+         */
+        default boolean takeChange(boolean isFrozen) {
+            return true;
+        }
     }
 
     /** Receives the number of bytes that a round has dealt with. Returns false if the round must end. */
@@ -68,6 +83,15 @@ public final class SharedMemory implements AutoCloseable {
 
     /** Finds the blocks that the target lacks, and returns their size. */
     long scan() {
+        return scan(false);
+    }
+
+    private long scan(boolean isFrozen) {
+        if (!target.takeChange(isFrozen) && isSent) {
+            unsent = PageRuns.NONE;
+            return 0;
+        }
+        isSent = false;
         size = FileStatus.of(fd).size();
         sentByOffset.tailMap(size, true).clear();
         Set<Long> offsets = new TreeSet<>(sentByOffset.keySet()); // a sent block may have become a hole
@@ -108,6 +132,7 @@ public final class SharedMemory implements AutoCloseable {
             sendBlock(blocks.take(BLOCK_BYTES).start());
         }
         target.end(size);
+        isSent = blocks.isEmpty();
     }
 
     /** A new block is sent without its empty pages, so that holes stay holes. */
@@ -115,6 +140,7 @@ public final class SharedMemory implements AutoCloseable {
         int length = read(offset);
         boolean isNew = sentByOffset.put(offset, fingerprints.of(block.address(), length)) == null;
         ByteBuffer bytes = block.buffer();
+        target.noteBlock(offset, bytes.slice(0, length));
         int from = 0;
         for (int page = 0; isNew && page < length; page += (int) PAGE_BYTES) {
             if (bytes.slice(page, (int) PAGE_BYTES).equals(ZERO_PAGE)) {
@@ -133,7 +159,7 @@ public final class SharedMemory implements AutoCloseable {
 
     /** Makes the copy equal to the file. No process may write to the file any more. */
     public void complete() throws IOException {
-        scan();
+        scan(true);
         send(_ -> true);
     }
 

@@ -55,7 +55,7 @@ public final class FrozenJob {
     private final UserAgent agent;
     private final Examination found;
     private final JobInventory inventory;
-    private final List<Integer> sentFiles;
+    private final HeadStart sent;
     private final List<ForkedPages> forks;
     private final List<Captured> members;
     private final Map<String, String> scratchDigests = new HashMap<>();
@@ -67,14 +67,10 @@ public final class FrozenJob {
     }
 
     private FrozenJob(
-            UserAgent agent,
-            Examination found,
-            List<Integer> sentFiles,
-            List<ForkedPages> forks,
-            List<Captured> members) {
+            UserAgent agent, Examination found, HeadStart sent, List<ForkedPages> forks, List<Captured> members) {
         this.agent = agent;
         this.found = found;
-        this.sentFiles = sentFiles;
+        this.sent = sent;
         this.forks = forks;
         this.members = members;
         inventory = found.inventory();
@@ -104,7 +100,7 @@ public final class FrozenJob {
         return new FrozenJob(
                 agent,
                 found,
-                sent.files(),
+                sent,
                 forks,
                 members.stream()
                         .map(one -> one.with(heirs.getOrDefault(one.member.pid(), one.process)))
@@ -266,9 +262,13 @@ public final class FrozenJob {
     }
 
     private void writeFiles(ImageWriter writer, JobImage image) throws IOException {
-        scratchDigests.putAll(writeContents(writer, agent, found.scratch(), Entries::scratch));
+        sent.scratchDigests().forEach((path, digest) -> scratchDigests.put(path, digest.get()));
+        List<ScratchEntry> unsent = found.scratch().stream()
+                .filter(entry -> !sent.scratchDigests().containsKey(entry.path()))
+                .toList();
+        scratchDigests.putAll(writeContents(writer, agent, unsent, Entries::scratch));
         for (UsedFile file : inventory.files()) {
-            if (found.files().get(file.index()).isCopied() && !sentFiles.contains(file.index())) {
+            if (found.files().get(file.index()).isCopied() && !sent.files().contains(file.index())) {
                 writeCopy(writer, Entries.file(file.index()), file);
             }
         }

@@ -136,7 +136,7 @@ public final class JobBuilder implements AutoCloseable {
         });
         ProcessId first = ProcessId.of(processes.agent(image.firstPid()).localPid());
         try (NewFiles files = new NewFiles(processes, image, place.hashes, observer)) {
-            files.create(reader, staging.files(), job.startedMillis());
+            files.create(reader, staging, job.startedMillis());
             processes.completeSessions();
             for (Relay relay : image.relays()) {
                 observer.relayCreated(relay, files.createRelayPipe(relay), files.workingDirectory());

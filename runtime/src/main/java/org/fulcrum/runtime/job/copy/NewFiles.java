@@ -89,17 +89,13 @@ public final class NewFiles implements AutoCloseable {
                 new HoldingBuilder.PresentFiles(image.files(), files, image.scratchDirectories(), image.scratch()));
     }
 
-    /**
-     * Creates everything.
-     *
-     * @param staged descriptors of the files that already have their content, by their index in the image
-     */
-    void create(ImageReader reader, Map<Integer, Integer> staged, long startedMillis) throws IOException {
+    /** Creates everything. */
+    void create(ImageReader reader, Staging staged, long startedMillis) throws IOException {
         StaleCaches.drop(agent, image, startedMillis);
         ScratchWriter scratch = new ScratchWriter(agent);
-        scratch.createAll(image.scratch(), (path, fd) -> reader.readFile(Entries.scratch(path), fd));
+        scratch.createAll(image.scratch(), staged.scratch(), (path, fd) -> reader.readFile(Entries.scratch(path), fd));
         for (JobFile file : image.files()) {
-            Integer complete = staged.get(files.size());
+            Integer complete = staged.files().get(files.size());
             files.add(pool.add(complete == null ? find(file, reader) : adopt(file, complete)));
         }
         for (Container container : image.containers()) {

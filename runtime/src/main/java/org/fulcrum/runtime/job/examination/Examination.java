@@ -1,22 +1,27 @@
 package org.fulcrum.runtime.job.examination;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.ipc.SystemVObjects;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 
 /**
  * The result of one examination of a job. Must be closed soon.
  *
+ * @param scratchPathOf returns the path under which a file is among the scratch entries
  * @param files the source of each of the inventory's files
  * @param relays the relays that the job has from earlier moves
  */
 public record Examination(
         JobInventory inventory,
         List<ScratchEntry> scratch,
+        Function<FileStatus, Optional<String>> scratchPathOf,
         List<JobFile> files,
         List<ContainerFiles> containers,
         SystemVObjects systemV,

@@ -166,7 +166,8 @@ public final class JobExaminer implements AutoCloseable {
                                 0,
                                 "the job uses a terminal, pipe or local file of its caller, which a stored job cannot keep; use --nohup");
             }
-            return new Examination(inventory, listing.entries(), files, containers, systemV, relays.relays());
+            return new Examination(
+                    inventory, listing.entries(), listing::pathOf, files, containers, systemV, relays.relays());
         } catch (IOException | RuntimeException e) {
             containers.forEach(ContainerFiles::close);
             inventory.close();

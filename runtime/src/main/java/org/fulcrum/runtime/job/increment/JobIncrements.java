@@ -96,7 +96,8 @@ public final class JobIncrements implements AutoCloseable {
         return new HeadStart(
                 earlyPids,
                 hasContainer ? HeadStart.NONE.selectors() : memory::selectorOf,
-                preservedFiles(frozen).stream().map(UsedFile::index).toList());
+                preservedFiles(frozen).stream().map(UsedFile::index).toList(),
+                Map.of());
     }
 
     private static List<UsedFile> preservedFiles(Examination frozen) {

@@ -80,7 +80,7 @@ public final class PageFileReader implements JobBuilder.StagingSource, AutoClose
             readFiles();
             creation.awaitAll();
         }
-        return new Staging(early, memories, copiesByIndex);
+        return new Staging(early, memories, copiesByIndex, Map.of());
     }
 
     private void readFiles() throws IOException {

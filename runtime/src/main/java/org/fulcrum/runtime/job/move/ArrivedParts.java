@@ -1,16 +1,25 @@
 package org.fulcrum.runtime.job.move;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.abi.OpenFlags.O_TMPFILE;
+
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.guest.MemoryPromises;
+import org.fulcrum.runtime.job.copy.NewFamily;
 import org.fulcrum.runtime.job.copy.NewFiles;
 import org.fulcrum.runtime.job.copy.Staging;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
+import org.fulcrum.runtime.job.scratch.ArrivedFile;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.measure.NodeMemory;
@@ -19,13 +28,16 @@ import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.precopy.PrecopyReceiver;
 import org.fulcrum.runtime.wire.StreamServer;
 
-/** Receives the memory of a job while the job still runs at its old home. */
+/** Receives the memory and the large files of a job while the job still runs at its old home. */
 final class ArrivedParts implements AutoCloseable {
     private final JobContext context;
     private final JobLink link;
     private final Map<Integer, Integer> filesByNumber = new HashMap<>();
+    private final List<ScratchCopy> scratch = new ArrayList<>();
     private Optional<EarlyProcesses> early = Optional.empty();
     private Optional<PrecopyReceiver> precopy = Optional.empty();
+
+    private record ScratchCopy(UserAgent creator, int fd) {}
 
     ArrivedParts(JobContext context, JobLink link) {
         this.context = context;
@@ -77,8 +89,44 @@ final class ArrivedParts implements AutoCloseable {
         link.send(new JobMessage.Done());
     }
 
+    /** Creates a scratch file without a name, if the file system allows that. */
+    void open(JobMessage.OpenScratch wanted, UserAgent agent) throws IOException {
+        int fd = scratch.size() < SharedCopies.MAX_FILES
+                        && context.home().scratchDirectories().contains(wanted.directory())
+                ? agent.tryOpen(wanted.directory(), O_TMPFILE | O_RDWR)
+                : -1;
+        if (fd >= 0) {
+            scratch.add(new ScratchCopy(agent, fd));
+        }
+        link.send(new JobMessage.Found(fd >= 0));
+    }
+
+    /** Receives the changes of a scratch file. */
+    void stage(JobMessage.StageScratch changes) throws IOException {
+        link.readFile("", scratch.get(changes.number()).fd);
+        link.send(new JobMessage.Done());
+    }
+
     /** Ends the rounds, and returns the parts that the frozen job still fits. */
-    Staging takeFor(JobMessage.Build build) {
+    Staging takeFor(JobMessage.Build build, String moveId) {
+        Map<String, ArrivedFile> byPath = new HashMap<>();
+        for (int number = 0; number < build.stagedScratch().size(); number++) {
+            String path = build.stagedScratch().get(number);
+            ScratchCopy copy = scratch.get(number);
+            String directory = context.home().scratchDirectories().stream()
+                    .filter(root -> FileCalls.isIn(path, root))
+                    .max(Comparator.comparingInt(String::length))
+                    .orElse(null);
+            if (directory != null) {
+                byPath.put(
+                        path,
+                        new ArrivedFile(
+                                copy.creator,
+                                copy.fd,
+                                NewFamily.privateDirectory(directory, moveId) + path.substring(directory.length())));
+            }
+        }
+
         Map<Integer, Integer> byIndex = new HashMap<>();
         for (int number = 0; number < build.stagedFiles().size(); number++) {
             if (build.stagedFiles().get(number) >= 0) {
@@ -90,7 +138,7 @@ final class ArrivedParts implements AutoCloseable {
         if (!build.isStaged()) {
             closeProcesses();
         }
-        return new Staging(early, precopy.map(PrecopyReceiver::memories).orElse(Map.of()), byIndex);
+        return new Staging(early, precopy.map(PrecopyReceiver::memories).orElse(Map.of()), byIndex, byPath);
     }
 
     private void closeProcesses() {
@@ -104,6 +152,8 @@ final class ArrivedParts implements AutoCloseable {
     void closeFiles() {
         filesByNumber.values().forEach(Descriptors::close);
         filesByNumber.clear();
+        scratch.forEach(copy -> Descriptors.close(copy.fd));
+        scratch.clear();
     }
 
     @Override

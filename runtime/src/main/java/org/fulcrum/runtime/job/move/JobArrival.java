@@ -66,6 +66,11 @@ public final class JobArrival implements AutoCloseable {
                     Handover unusedBegun = begun();
                     parts.stage(memory, answers.agent());
                 }
+                case JobMessage.OpenScratch file -> {
+                    Handover unusedBegun = begun();
+                    parts.open(file, answers.agent());
+                }
+                case JobMessage.StageScratch changes -> parts.stage(changes);
                 case JobMessage.Build build -> {
                     receive(build, begun());
                     continues = false;
@@ -139,7 +144,7 @@ public final class JobArrival implements AutoCloseable {
             image.reportFiles();
         };
         new NewCopy(context, records, root(), begun, participant)
-                .build(image, parts.takeFor(build), afterFiles, () -> {});
+                .build(image, parts.takeFor(build, begun.record().moveId()), afterFiles, () -> {});
         JobHandover oldHome =
                 link.ask(new JobMessage.Done(), JobMessage.Report.class).state();
         begun.leave();

@@ -75,6 +75,12 @@ public sealed interface JobMessage {
     /** Announces changes of the file in memory with this number. They follow like the content of a file. */
     record StageMemory(int number, String name) implements JobMessage {}
 
+    /** Asks the receiver to create the next copy of a scratch file, without a name. The answer is {@link Found}. */
+    record OpenScratch(String directory) implements JobMessage {}
+
+    /** Like {@link StageMemory}, for the copy of a scratch file with this number. */
+    record StageScratch(int number) implements JobMessage {}
+
     /** Has the token of the connections for the pages. */
     record Begun(String pagesToken) implements JobMessage {}
 
@@ -84,8 +90,9 @@ public sealed interface JobMessage {
      *
      * @param isStaged whether the job is built on the processes of {@link Stage}
      * @param stagedFiles for each number of {@link StageMemory}, the index among the image's files, or -1
+     * @param stagedScratch for each number of {@link StageScratch}, the path of the file, or an empty text
      */
-    record Build(boolean isStaged, List<Integer> stagedFiles) implements JobMessage {}
+    record Build(boolean isStaged, List<Integer> stagedFiles, List<String> stagedScratch) implements JobMessage {}
 
     /** An entry of an image that is read as a whole. Pages have their own connection. */
     record Entry(String name, byte[] bytes) implements JobMessage {}

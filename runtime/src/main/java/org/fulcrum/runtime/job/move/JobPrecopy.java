@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class JobPrecopy implements AutoCloseable {
     private final JobLink link;
     private final Precopy precopy;
     private final SharedCopies shared;
+    private final ScratchCopies scratch;
     private Optional<EarlyFamily> early = Optional.empty();
 
     JobPrecopy(JobContext context, Job job, JobLink link) {
@@ -44,20 +46,22 @@ final class JobPrecopy implements AutoCloseable {
         this.context = context;
         this.link = link;
         shared = new SharedCopies(link);
+        scratch = new ScratchCopies(link);
     }
 
-    /** Copies the memory of the job's large processes while the job runs. */
+    /** Copies the memory of the job's large processes, and its large files, while the job runs. */
     void run(JobPreflight preflight, Handover handover, MoveProgress progress) throws IOException {
         Job job = handover.record().job();
         Map<Integer, RunningProcess> processes = largeProcesses(context, preflight, handover, progress.timing());
-        if (processes.isEmpty()) {
+        if (processes.isEmpty() && !Precopy.isWorthRounds(preflight.largeFileBytes(), progress.timing())) {
             return;
         }
         context.increments().drop(handover.record().copy().keeper());
-        List<SharedMemory> files;
+        List<SharedMemory> files = new ArrayList<>();
         Examination found = preflight.examineRunning(context.home().members(job));
         try {
-            files = shared.open(found, preflight.agent());
+            files.addAll(shared.open(found, preflight.agent()));
+            files.addAll(scratch.open(found, preflight.agent()));
             early = plan(found.inventory()).map(births -> EarlyFamily.of(births, processes.keySet()));
         } finally {
             preflight.release(found);
@@ -141,9 +145,14 @@ final class JobPrecopy implements AutoCloseable {
         return shared;
     }
 
+    ScratchCopies scratch() {
+        return scratch;
+    }
+
     @Override
     public void close() {
         precopy.close();
         shared.close();
+        scratch.close();
     }
 }

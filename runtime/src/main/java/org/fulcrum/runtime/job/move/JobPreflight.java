@@ -23,6 +23,7 @@ import org.fulcrum.runtime.job.examination.FileTarget;
 import org.fulcrum.runtime.job.examination.JobExaminer;
 import org.fulcrum.runtime.job.examination.MemoryNeed;
 import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -64,6 +65,7 @@ public final class JobPreflight implements AutoCloseable {
     private final JobParticipant participant;
     private final JobExaminer examiner;
     private final WatchedThread thread;
+    private long largeFileBytes;
     private MemoryNeed sharing = new MemoryNeed(Set.of(), 0, 0);
 
     /** Starts the agents. Without a destination, all files outside the scratch directories count as shared. */
@@ -176,6 +178,12 @@ public final class JobPreflight implements AutoCloseable {
                     reasons.addAll(offerWithFiles(members, bytes, result));
                     bytes += result.fileBytes(false);
                     entries = result.scratch().size();
+                    largeFileBytes = SharedCopies.largeFiles(result).stream()
+                                    .mapToLong(file -> file.status().usedBytes())
+                                    .sum()
+                            + ScratchCopies.largeEntries(result).stream()
+                                    .mapToLong(ScratchEntry::usedBytes)
+                                    .sum();
                     break;
                 }
             }
@@ -183,7 +191,7 @@ public final class JobPreflight implements AutoCloseable {
         MemoryUse memory = measures && isAccepted ? WriteSampler.measure(members) : WriteSampler.assume(members);
         // Shared memory counts in each process. The examination has counted it once, as a file.
         MemoryUse live = new MemoryUse(
-                Math.min(bytes, memory.liveBytes()),
+                Math.min(bytes, memory.liveBytes() + largeFileBytes),
                 memory.hotBytes(),
                 memory.bytesPerSecond(),
                 0,
@@ -226,6 +234,11 @@ public final class JobPreflight implements AutoCloseable {
     Optional<Reason> memoryBlocker(FrozenJob frozen) {
         return sharing.blocker(
                 frozen.memoryBytes() + frozen.examination().fileBytes(true), participant.memoryLimitBytes());
+    }
+
+    /** Returns the size of the files that can be copied while the job runs, at the last {@link #verdict}. */
+    long largeFileBytes() {
+        return largeFileBytes;
     }
 
     /** Returns the processes that must get their memory from their parents, and so cannot be copied while they run. */

@@ -119,18 +119,22 @@ public final class NodeDestination implements JobDestination {
         return new HeadStart(
                 early.map(EarlyFamily::pids).orElse(Set.of()),
                 isStaged ? precopy::selectorOf : HeadStart.NONE.selectors(),
-                precopy.shared().indexesIn(frozen));
+                precopy.shared().indexesIn(frozen),
+                precopy.scratch().findIn(frozen));
     }
 
     @Override
     public long earlyFileBytes() {
-        return precopy.shared().bytes();
+        return precopy.shared().bytes() + precopy.scratch().memoryBytes();
     }
 
     @Override
     public void receive(FrozenJob job, List<Relay> relays, LongConsumer progress) throws IOException {
         precopy.shared().complete(job.examination());
-        link.send(new JobMessage.Build(isStaged, precopy.shared().indexesIn(job.examination())));
+        link.send(new JobMessage.Build(
+                isStaged,
+                precopy.shared().indexesIn(job.examination()),
+                precopy.scratch().complete()));
         job.writeTo(new ImageConnections(link, Objects.requireNonNull(pages).socket()), relays, progress);
     }
 

@@ -14,7 +14,7 @@ import org.fulcrum.runtime.precopy.SharedMemory;
 
 /** The files in memory of one job that are copied while the job runs, at its old home. Used by one thread. */
 final class SharedCopies implements AutoCloseable {
-    private static final long MIN_BYTES = 2 << 20;
+    static final long MIN_BYTES = 2 << 20;
     static final int MAX_FILES = 256;
 
     private final JobLink link;
@@ -27,21 +27,25 @@ final class SharedCopies implements AutoCloseable {
         this.link = link;
     }
 
+    /** Returns the files in memory that are worth rounds. */
+    static List<UsedFile> largeFiles(Examination found) {
+        return found.inventory().files().stream()
+                .filter(file -> found.files().get(file.index()) instanceof JobFile.Memory
+                        && file.status().usedBytes() >= MIN_BYTES)
+                .limit(MAX_FILES)
+                .toList();
+    }
+
     /** Opens the large files in memory of a running job. */
     List<SharedMemory> open(Examination found, UserAgent agent) {
-        for (UsedFile file : found.inventory().files()) {
-            if (found.files().get(file.index()) instanceof JobFile.Memory memory
-                    && file.status().usedBytes() >= MIN_BYTES
-                    && copies.size() < MAX_FILES
-                    && SharedMemory.isSupported()) {
-                int fd = agent.tryReopen(file.fd(), O_RDONLY);
-                if (fd >= 0) {
-                    copies.add(new Copy(
-                            file.status().key(),
-                            file.status().usedBytes(),
-                            new SharedMemory(
-                                    fd, new Target(link, new JobMessage.StageMemory(copies.size(), memory.name())))));
-                }
+        for (UsedFile file : SharedMemory.isSupported() ? largeFiles(found) : List.<UsedFile>of()) {
+            int fd = agent.tryReopen(file.fd(), O_RDONLY);
+            if (fd >= 0) {
+                String name = ((JobFile.Memory) found.files().get(file.index())).name();
+                copies.add(new Copy(
+                        file.status().key(),
+                        file.status().usedBytes(),
+                        new SharedMemory(fd, new Target(link, new JobMessage.StageMemory(copies.size(), name)))));
             }
         }
         return copies.stream().map(Copy::memory).toList();

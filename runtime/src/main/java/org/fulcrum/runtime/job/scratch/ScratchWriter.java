@@ -17,6 +17,8 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
@@ -36,9 +38,19 @@ public record ScratchWriter(UserAgent agent) {
 
     /** Creates entries under their own paths. Leaves out a file that another job has removed, with all its names. */
     public void createAll(List<ScratchEntry> entries, Contents contents) throws IOException {
+        createAll(entries, Map.of(), contents);
+    }
+
+    /** Like {@link #createAll(List, Contents)}. The files with some paths have arrived already. */
+    public void createAll(List<ScratchEntry> entries, Map<String, ArrivedFile> arrived, Contents contents)
+            throws IOException {
         Set<String> missing = new HashSet<>();
         for (ScratchEntry entry : entries) {
-            if (entry.isHardLink() && missing.contains(entry.target()) || !create(entry, entry.path(), contents)) {
+            ArrivedFile file = arrived.get(entry.path());
+            if (file != null) {
+                place(file, entry.path());
+            } else if (entry.isHardLink() && missing.contains(entry.target())
+                    || !create(entry, entry.path(), contents)) {
                 missing.add(entry.path());
             }
         }
@@ -66,7 +78,7 @@ public record ScratchWriter(UserAgent agent) {
         return true;
     }
 
-    /** Finishes the entries of {@link #createAll}. */
+    /** Finishes the entries of {@link #createAll(List, Contents)}. */
     public void finishAll(List<ScratchEntry> entries) {
         entries.reversed().stream().filter(entry -> !entry.isHardLink()).forEach(entry -> finish(entry, entry.path()));
     }
@@ -93,5 +105,16 @@ public record ScratchWriter(UserAgent agent) {
         long seconds = Math.floorDiv(entry.modifiedNanos(), SECOND_NANOS);
         long nanos = Math.floorMod(entry.modifiedNanos(), SECOND_NANOS);
         agent.call(Nr.UTIMENSAT, AT_FDCWD, path, longs(seconds, nanos, seconds, nanos), AT_SYMLINK_NOFOLLOW);
+    }
+
+    private void place(ArrivedFile file, String path) {
+        if (!file.link()
+                || !FileStatus.of(agent, path)
+                        .map(FileStatus::key)
+                        .equals(Optional.of(FileStatus.of(file.fd()).key()))) {
+            try (DescriptorPool pool = new DescriptorPool()) {
+                file.copyTo(pool.add(agent.open(path, O_WRONLY | O_CREAT | O_EXCL)));
+            }
+        }
     }
 }

@@ -82,6 +82,11 @@ public final class FileDigest {
         return (spread ^ spread >>> 29) * 0x9e37_79b9_7f4a_7c15L;
     }
 
+    /** Adds the parts of another digest. */
+    public void add(FileDigest other) {
+        sum += other.sum;
+    }
+
     /** Returns the digest of a file of this size with the added parts. */
     public String value(long size) {
         return Long.toHexString(sum + mix(size));
