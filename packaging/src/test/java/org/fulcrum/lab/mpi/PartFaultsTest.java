@@ -88,6 +88,33 @@ class PartFaultsTest {
         }
     }
 
+    /** Each new copy knows only the old home of the other part, and finds the old copy there. */
+    @Test
+    void partsThatMoveAtTheSameTimeFindEachOther() throws IOException {
+        NodeRuntime second = new NodeRuntime(lab, "n2");
+        NodeRuntime third = new NodeRuntime(lab, "n3");
+        try (PartsJob job =
+                new PartsJob(lab, "n4", "--nodes n1,n2,n3", PartsJob.STREAM.replace(" cat ", " ssh n3 cat "))) {
+            job.awaitFile("ready");
+            CompletableFuture<Lab.CommandResult> thirdMove = holdMove(job, "n3", third, JobFaultPoint.JOB_SENT);
+            CompletableFuture<Lab.CommandResult> secondMove = holdMove(job, "n2", second, JobFaultPoint.JOB_LEFT);
+            Files.delete(third.heldFile());
+            thirdMove.join().requireSuccess();
+            Files.delete(second.heldFile());
+            secondMove.join().requireSuccess();
+
+            job.assertStreamIsWhole();
+        }
+    }
+
+    private static CompletableFuture<Lab.CommandResult> holdMove(
+            PartsJob job, String part, NodeRuntime home, JobFaultPoint point) {
+        home.setFaultPoint(point.name(), "hold");
+        CompletableFuture<Lab.CommandResult> move = job.startMove(part, "n4");
+        Waits.until("the move is held at " + point, PartsJob.TIMEOUT, () -> Files.exists(home.heldFile()));
+        return move;
+    }
+
     @Test
     void administratorResumesAPartWhoseNewHomeIsOff() throws IOException {
         NodeRuntime runtime = new NodeRuntime(lab, "n2");

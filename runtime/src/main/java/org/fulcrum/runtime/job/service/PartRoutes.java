@@ -15,6 +15,7 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.core.residency.KnownCopies;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.PartRoute;
+import org.fulcrum.runtime.job.move.Handover;
 import org.fulcrum.runtime.job.move.Handovers;
 import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobLink;
@@ -215,6 +216,10 @@ final class PartRoutes implements PartPeers {
                         && context.home().endOf(peer.jobId()).isPresent()) {
             return absence(peer.jobId());
         }
+        Optional<String> newHome = newHomeOf(network.get());
+        if (newHome.isPresent()) {
+            return new JobMessage.Elsewhere(newHome.get());
+        }
         return switch (accept(network.get(), peer.route(), peer.isSettled())) {
             case ACCEPTED ->
                 new JobMessage.Announce(
@@ -224,6 +229,18 @@ final class PartRoutes implements PartPeers {
             case SKIPPED -> new JobMessage.Skipped();
             case OUTDATED -> throw new IOException("a later copy of the part runs");
         };
+    }
+
+    /**
+     * A copy that is handed over must not answer with its route. If two parts move at the same time, both new copies
+     * would get the old route of the other one, and would never ask again.
+     */
+    private Optional<String> newHomeOf(PartNetwork network) {
+        return handovers
+                .ofJob(network.job().id())
+                .map(Handover::record)
+                .filter(move -> move.state() == JobHandover.HANDED_OVER || move.state() == JobHandover.LEFT)
+                .map(MoveRecord::peer);
     }
 
     /** During a move, the list of jobs may name a copy as lost that runs at its new home. */
