@@ -49,6 +49,26 @@ print(f"{total:.6f}")'
   compute)
     exec perl -e '$x = 1; $x = $x * 48271 % 2147483647 for 1 .. $ENV{ROUNDS} * 500000; print "$x\n"'
     ;;
+  awk)
+    exec awk 'BEGIN { for (i = 0; i < ENVIRON["ROUNDS"] * 400000; i++) count[i * 7919 % 50021]++; print count[7] }'
+    ;;
+  json)
+    exec python3 -c 'import json, os, re
+text = json.dumps([{"id": i, "name": f"sample-{i * i}"} for i in range(20000)])
+print(sum(len(re.findall(str(i), json.dumps(json.loads(text)))) for i in range(int(os.environ["ROUNDS"]))))'
+    ;;
+  xz)
+    seq $((ROUNDS * 20000)) | xz -2 | cksum
+    ;;
+  files)
+    directory=$(mktemp -d -p .)
+    trap 'rm -r "$directory"' EXIT
+    for ((i = 0; i < ROUNDS; i++)); do
+      seq "$i" $((i + 30000)) >"$directory/table"
+      sed -i 's/1/one/g' "$directory/table"
+      grep -c e2 "$directory/table"
+    done | cksum
+    ;;
   *)
     echo "sweep-job.sh: unknown kind '$1'" >&2
     exit 2

@@ -83,16 +83,12 @@ final class Benches {
                     nodes -> ConsoleBench.measure()),
             new NamedBench(
                     "sweep",
-                    "twelve short jobs that start on one node, compared with GNU parallel; takes 18 minutes",
+                    "twelve short jobs that start on one node, compared with GNU parallel; takes 45 minutes",
                     nodes -> Sweeps.shortJobs(nodes.effort())),
             new NamedBench(
                     "sweep-long",
-                    "like sweep, with jobs of 1 to 5 minutes; takes 16 minutes",
+                    "like sweep, with jobs of 1 to 5 minutes and --home best; takes 16 minutes",
                     nodes -> Sweeps.longJobs()),
-            new NamedBench(
-                    "sweep-best",
-                    "the long jobs with --home best, compared with a calculation for free moves; takes 16 minutes",
-                    nodes -> Sweeps.longJobsAtBestHomes()),
             new NamedBench(
                     "mpi-moves",
                     "messages between ranks that are moved at random; each message is checked (paper, section 3.2)",

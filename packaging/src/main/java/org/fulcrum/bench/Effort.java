@@ -40,7 +40,7 @@ record Effort(
         int sweepRounds) {
     /** Repetitions for results that are published. */
     static final Effort FULL =
-            new Effort(40, 7, 5, 1024, 30, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 3);
+            new Effort(40, 7, 5, 1024, 30, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 5);
 
     /** Repetitions for quick checks during development. */
     static final Effort QUICK = new Effort(12, 3, 2, 1024, 10, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1, 1);

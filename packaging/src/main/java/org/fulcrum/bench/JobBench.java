@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.fulcrum.bench.Measurement.Goal;
 import org.fulcrum.lab.Lab;
 
@@ -43,12 +44,14 @@ final class JobBench {
 
     static List<Measurement> pauses() throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-job-pause", 3)) {
-            double[][] millis = afterWarmUp(lab).pausesOfEightAndOne();
+            JobBench bench = afterWarmUp(lab);
+            double[][] millis = bench.pausesOfEightAndOne();
             return List.of(
                     Measurement.withoutBaseline(
                             "pause of a job of 8 small processes", "ms", new Samples(millis[0]), Goal.none()),
                     Measurement.withoutBaseline(
-                            "pause of a job of one process", "ms", new Samples(millis[1]), Goal.none()));
+                            "pause of a job of one process", "ms", new Samples(millis[1]), Goal.none()),
+                    bench.pauseOfManyProcesses());
         }
     }
 
@@ -57,6 +60,8 @@ final class JobBench {
             JobBench bench = afterWarmUp(lab);
             List<Measurement> rows = new ArrayList<>(bench.speeds());
             rows.add(bench.pause());
+            rows.add(bench.pauseOfManyProcesses());
+            rows.addAll(bench.pausesWithFiles(nodes));
             rows.add(bench.drainOfLargeJobs(nodes));
             rows.add(bench.drain());
             return rows;
@@ -152,6 +157,50 @@ final class JobBench {
             baseline[i] = move(lab, one, node);
         }
         return new double[][] {values, baseline};
+    }
+
+    private Measurement pauseOfManyProcesses() throws IOException {
+        String id = id(start("n2", "many", 128));
+        Samples millis = new Samples(IntStream.range(0, 5)
+                .mapToDouble(i -> move(lab, id, i % 2 == 0 ? "n3" : "n2"))
+                .toArray());
+        lab.fulcrum("n1", "kill", id).requireSuccess();
+        return Measurement.withoutBaseline("pause of a job of 128 small processes", "ms", millis, Goal.none());
+    }
+
+    private List<Measurement> pausesWithFiles(NodeBenches nodes) throws IOException {
+        String fill = "head -c " + LARGE_BYTES + " /dev/urandom >";
+        List<Measurement> rows = new ArrayList<>();
+        for (Map.Entry<String, String> place : List.of(
+                Map.entry("a scratch file", fill + "/tmp/large"),
+                Map.entry("/dev/shm", fill + "/dev/shm/large"),
+                Map.entry("an open file in /dev/shm", "exec 5<>/dev/shm/large; " + fill + "&5"),
+                Map.entry(
+                        "a container",
+                        "read -r < <(exec bwrap --unshare-user --dev-bind / / perl -e '$m = 1; $m x= " + LARGE_BYTES
+                                + "; $| = 1; print qq(\\n); sleep')"))) {
+            Path worker = start("n2", "files" + rows.size(), 1);
+            double unusedPause = move(lab, id(worker), "n3"); // so no file stays at the first home
+            double unusedSeconds = seconds(worker, place.getValue());
+            double[] values = new double[3];
+            double[] baseline = new double[values.length];
+            for (int i = 0; i < values.length; i++) {
+                baseline[i] = LARGE_BYTES
+                        / nodes.streamBytesPerSecond(STREAM_PORT + 10 * (rows.size() + 1) + i, LARGE_BYTES)
+                        * 1e3;
+                values[i] = move(lab, id(worker), i % 2 == 0 ? "n2" : "n3");
+            }
+            double unusedRemoval = seconds(worker, "rm -f /tmp/large /dev/shm/large");
+            lab.fulcrum("n1", "kill", id(worker)).requireSuccess();
+            rows.add(Measurement.withBaseline(
+                    "pause of a job with 1 GiB in " + place.getKey(),
+                    "ms",
+                    values,
+                    "one TCP stream into fresh memory",
+                    baseline,
+                    Goal.atMost(0.1)));
+        }
+        return rows;
     }
 
     private Measurement drainOfLargeJobs(NodeBenches nodes) throws IOException {

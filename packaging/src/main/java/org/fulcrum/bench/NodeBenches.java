@@ -78,7 +78,7 @@ final class NodeBenches {
                 Measurement.withoutBaseline(
                         "node at rest, resident", "MB", new Samples(runtime.residentBytes() / 1e6), Goal.atMost(150)),
                 Measurement.withoutBaseline(
-                        "node at rest, CPU", "% of a core", new Samples(percent), Goal.atMost(0.5)));
+                        "node at rest, CPU", "% of a core", new Samples(percent), Goal.atMost(0.3)));
     }
 
     /**

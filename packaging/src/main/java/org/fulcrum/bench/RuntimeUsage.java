@@ -34,6 +34,10 @@ final class RuntimeUsage {
         }
     }
 
+    int pid() {
+        return pid;
+    }
+
     double cpuSeconds() throws IOException {
         return Probe.cpuSeconds(pid);
     }

@@ -1,59 +1,84 @@
 package org.fulcrum.bench;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.use.Timeline;
+import org.fulcrum.bench.use.TimelineChart;
+import org.fulcrum.lab.Checkout;
 
 /**
  * Compares Fulcrum with GNU parallel on twelve uneven jobs that start on one node. The result of GNU parallel depends
- * much on the order of the jobs. So each round shuffles kinds and lengths with its number as the seed. Each round has
- * new nodes, and Fulcrum runs first.
+ * much on the order of the jobs. So each round shuffles kinds and lengths with its number as the seed, and has new
+ * nodes. The speed of a machine drifts between two runs. So each baseline is scaled to the processor time that the jobs
+ * have used with Fulcrum.
  */
 final class Sweeps {
-    private static final List<String> MIXED =
+    private static final List<String> MIXED_KINDS =
             List.of("r", "r", "r", "numpy", "numpy", "numpy", "octave", "octave", "shell", "shell", "shell", "make");
-    private static final List<String> COMPUTING = Collections.nCopies(MIXED.size(), "compute");
+    private static final JobSet MIXED =
+            new JobSet("mixed", MIXED_KINDS, List.of(5, 5, 6, 7, 8, 9, 10, 12, 14, 18, 24, 30));
+    private static final JobSet LONG =
+            new JobSet("long", MIXED_KINDS, List.of(60, 60, 60, 65, 70, 80, 90, 100, 120, 150, 200, 300));
 
-    /** Times of the jobs when each is alone on a node. */
-    private static final List<Integer> SHORT_SECONDS = List.of(5, 5, 6, 7, 8, 9, 10, 12, 14, 18, 24, 30);
+    /** No rule of the balance may be tuned on this set. */
+    private static final JobSet OTHER = new JobSet(
+            "other",
+            List.of(
+                    "compute", "compute", "compute", "awk", "awk", "json", "json", "json", "xz", "xz", "files",
+                    "files"),
+            List.of(3, 4, 4, 6, 8, 8, 11, 13, 15, 16, 20, 26));
 
-    private static final List<Integer> LONG_SECONDS = List.of(60, 60, 60, 65, 70, 80, 90, 100, 120, 150, 200, 300);
+    /** The kinds whose processes are too short for a move. */
+    private static final Set<String> SCRIPTS = Set.of("shell", "make", "files");
 
     private static final int CALIBRATION_ROUNDS = 40;
-    private static final String BEST_HOME = "--home best";
+    private static final String PARALLEL = "GNU parallel";
 
     private final Map<String, JobTime> times = new HashMap<>();
     private final Map<Row, List<Pair>> results = new LinkedHashMap<>();
 
+    /** {@code seconds} are the times of the jobs when each is alone on a node. */
+    private record JobSet(String name, List<String> kinds, List<Integer> seconds) {}
+
     private record JobTime(double startSeconds, double roundSeconds) {}
 
-    /** One way to run a sweep with Fulcrum, and its max time as a multiple of GNU parallel's. */
-    private record Row(String name, String options, double maxRatio) {}
+    /** One way to run a sweep with Fulcrum, and its max time as a multiple of its baseline. */
+    private record Way(String name, String options, String jobMoves, double maxRatio) {
+        boolean keepsScriptsAtHome() {
+            return options.isEmpty() && !jobMoves.equals("all");
+        }
+    }
 
-    private record Pair(SweepLab.Run fulcrum, SweepLab.Run parallel) {}
+    private record Row(JobSet jobs, Way way) {}
+
+    private record Pair(SweepLab.Run fulcrum, SweepLab.Run parallel, double baselineSeconds) {}
 
     private Sweeps() {}
 
     static List<Measurement> shortJobs(Effort effort) throws IOException, InterruptedException {
         Sweeps sweeps = new Sweeps();
-        for (int round = 1; round <= effort.sweepRounds(); round++) {
-            try (SweepLab lab = new SweepLab()) {
-                sweeps.compare(
-                        lab,
-                        sweeps.jobs(lab, MIXED, SHORT_SECONDS, round),
-                        new Row("mixed jobs of 5 to 30 s", "", 1.15),
-                        new Row("the same with --home best", BEST_HOME, 1));
-                sweeps.compare(
-                        lab,
-                        sweeps.jobs(lab, COMPUTING, SHORT_SECONDS, round),
-                        new Row("computing jobs of 5 to 30 s", "", 1));
+        List<Way> ways = List.of(
+                new Way("--home best", "--home best", "best", 1),
+                new Way("jobMoves=all", "", "all", 1.1),
+                new Way("default policy", "", "best", 1.1));
+        for (JobSet jobs : List.of(MIXED, OTHER)) {
+            for (int round = 1; round <= effort.sweepRounds(); round++) {
+                sweeps.compare(jobs, round, ways);
             }
         }
         return sweeps.measurements();
@@ -61,53 +86,26 @@ final class Sweeps {
 
     static List<Measurement> longJobs() throws IOException, InterruptedException {
         Sweeps sweeps = new Sweeps();
-        try (SweepLab lab = new SweepLab()) {
-            sweeps.compare(
-                    lab, sweeps.jobs(lab, MIXED, LONG_SECONDS, 1), new Row("mixed jobs of 1 to 5 min", "", 0.95));
-        }
+        sweeps.compare(LONG, 1, List.of(new Way("--home best", "--home best", "best", 0.95)));
         return sweeps.measurements();
     }
 
-    /** Compares long jobs with {@code --home best} with a calculation from their processor times without Fulcrum. */
-    static List<Measurement> longJobsAtBestHomes() throws IOException, InterruptedException {
-        try (SweepLab lab = new SweepLab()) {
-            List<String> jobs = new Sweeps().jobs(lab, MIXED, LONG_SECONDS, 1);
-            SweepLab.Run parallel = lab.withParallel(jobs);
-            List<Double> secondsAlone = lab.secondsAloneByProcessorTime();
-            System.err.printf(
-                    "bench: GNU parallel %.1f s; the jobs would take %s s alone%n", parallel.seconds(), secondsAlone);
-            SweepLab.Run run = lab.withFulcrum(jobs, BEST_HOME);
-            requireSameOutput(BEST_HOME, run, parallel);
-            return List.of(
-                    Measurement.withBaseline(
-                            "mixed jobs of 1 to 5 min with --home best",
-                            "s",
-                            new double[] {run.seconds()},
-                            "calculated with free moves",
-                            new double[] {secondsWithFreeMoves(secondsAlone, SweepLab.NODES.size())},
-                            Goal.atMost(1.05)),
-                    Measurement.withoutBaseline("moves", "moves", new Samples((double) run.moves()), Goal.none()),
-                    Measurement.withoutBaseline("frozen", "s", new Samples(run.frozenSeconds()), Goal.none()));
-        }
-    }
-
-    /** Returns the time of jobs that share all nodes equally at each moment. No job gets more than one node. */
-    static double secondsWithFreeMoves(List<Double> secondsAlone, int nodes) {
-        double seconds = 0;
-        double done = 0;
-        int running = secondsAlone.size();
-        for (double length : secondsAlone.stream().sorted().toList()) {
-            seconds += (length - done) * Math.max(1, (double) running-- / nodes);
-            done = length;
-        }
-        return seconds;
+    /**
+     * Returns the shortest possible time, in units of the time that one node needs for all jobs. No job can use several
+     * nodes at once.
+     */
+    static double bestShare(List<Double> ofScripts, List<Double> ofOthers, int nodes) {
+        double scripts = ofScripts.stream().mapToDouble(Double::doubleValue).sum();
+        DoubleSummaryStatistics others =
+                ofOthers.stream().mapToDouble(Double::doubleValue).summaryStatistics();
+        return Math.max(1.0 / nodes, Math.max(scripts, others.getMax()) / (scripts + others.getSum()));
     }
 
     /** Returns the arguments of {@code sweep-job.sh} for each job. */
-    private List<String> jobs(SweepLab lab, List<String> kinds, List<Integer> seconds, long seed) {
+    private List<String> arguments(SweepLab lab, JobSet set, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        List<String> order = new ArrayList<>(kinds);
-        List<Integer> lengths = new ArrayList<>(seconds);
+        List<String> order = new ArrayList<>(set.kinds);
+        List<Integer> lengths = new ArrayList<>(set.seconds);
         Collections.shuffle(order, random);
         Collections.shuffle(lengths, random);
         List<String> jobs = new ArrayList<>();
@@ -127,49 +125,87 @@ final class Sweeps {
                 start, (lab.secondsAlone(kind + " " + (2 + CALIBRATION_ROUNDS)) - start) / CALIBRATION_ROUNDS);
     }
 
-    private void compare(SweepLab lab, List<String> jobs, Row... rows) throws IOException, InterruptedException {
-        Map<Row, SweepLab.Run> runs = new LinkedHashMap<>();
-        for (Row row : rows) {
-            runs.put(row, lab.withFulcrum(jobs, row.options()));
+    private void compare(JobSet set, int round, List<Way> ways) throws IOException, InterruptedException {
+        SequencedMap<String, Timeline> timelines = new LinkedHashMap<>();
+        try (SweepLab lab = new SweepLab()) {
+            List<String> jobs = arguments(lab, set, round);
+            SweepLab.Run parallel = lab.withParallel(jobs);
+            timelines.put(PARALLEL, parallel.timeline());
+            double bestShare = bestShare(jobs, lab.processorSeconds(jobs.size()));
+            for (Way way : ways) {
+                SweepLab.Run run = lab.withFulcrum(jobs, way.options, way.jobMoves);
+                if (!run.output().equals(parallel.output())) {
+                    throw new AssertionError(
+                            way.name + ": the jobs printed\n" + run.output() + "instead of\n" + parallel.output());
+                }
+                double baseline = run.jobSeconds()
+                        * (way.keepsScriptsAtHome()
+                                ? bestShare / SweepLab.CPUS
+                                : parallel.timeline().seconds() / parallel.jobSeconds());
+                System.err.printf(
+                        "bench: %s: %.1f s, baseline %.1f s%n",
+                        way.name, run.timeline().seconds(), baseline);
+                timelines.put(way.name, run.timeline());
+                results.computeIfAbsent(new Row(set, way), _ -> new ArrayList<>())
+                        .add(new Pair(run, parallel, baseline));
+            }
         }
-        SweepLab.Run parallel = lab.withParallel(jobs);
-        runs.forEach((row, run) -> {
-            requireSameOutput(row.name(), run, parallel);
-            System.err.printf(
-                    "bench: %s: %.1f s with %d moves, GNU parallel %.1f s%n",
-                    row.name(), run.seconds(), run.moves(), parallel.seconds());
-            results.computeIfAbsent(row, first -> new ArrayList<>()).add(new Pair(run, parallel));
-        });
+        Path picture = Files.createDirectories(Checkout.own().resolve("target/timelines"))
+                .resolve(set.name + "-" + round + ".svg");
+        Files.writeString(picture, TimelineChart.of(timelines));
+        System.err.println("bench: the timelines are in " + picture);
     }
 
-    private static void requireSameOutput(String name, SweepLab.Run run, SweepLab.Run parallel) {
-        if (!run.output().equals(parallel.output())) {
-            throw new AssertionError(name + ": the jobs printed\n" + run.output() + "instead of\n" + parallel.output());
-        }
+    private static double bestShare(List<String> jobs, List<Double> seconds) {
+        Map<Boolean, List<Double>> byScript = IntStream.range(0, jobs.size())
+                .boxed()
+                .collect(Collectors.partitioningBy(
+                        i -> SCRIPTS.contains(jobs.get(i).split(" ", 2)[0]),
+                        Collectors.mapping(seconds::get, Collectors.toList())));
+        return bestShare(
+                byScript.getOrDefault(true, List.of()), byScript.getOrDefault(false, List.of()), SweepLab.NODES.size());
     }
 
     private List<Measurement> measurements() {
         List<Measurement> all = new ArrayList<>();
         results.forEach((row, pairs) -> {
+            String name = row.jobs.name + " jobs, " + row.way.name;
             all.add(Measurement.withBaseline(
-                    row.name(),
+                    name,
                     "s",
-                    values(pairs, p -> p.fulcrum().seconds()),
-                    "GNU parallel",
-                    values(pairs, p -> p.parallel().seconds()),
-                    Goal.atMost(row.maxRatio())));
-            all.add(Measurement.withoutBaseline(
-                    row.name() + ", moves",
-                    "moves",
-                    new Samples(values(pairs, p -> (double) p.fulcrum().moves())),
+                    values(pairs, pair -> pair.fulcrum.timeline().seconds()),
+                    row.way.keepsScriptsAtHome() ? "best possible with the scripts at home" : PARALLEL,
+                    values(pairs, Pair::baselineSeconds),
+                    Goal.atMost(row.way.maxRatio)));
+            all.add(Measurement.withBaseline(
+                    name + ": use",
+                    "%",
+                    values(pairs, pair -> pair.fulcrum.use()),
+                    PARALLEL,
+                    values(pairs, pair -> pair.parallel.use()),
                     Goal.none()));
-            all.add(Measurement.withoutBaseline(
-                    row.name() + ", frozen",
-                    "s",
-                    new Samples(values(pairs, p -> p.fulcrum().frozenSeconds())),
-                    Goal.none()));
+            all.add(loss(name + ": idle", "%", pairs, Timeline::idlePercent));
+            all.add(loss(
+                    name + ": runtimes",
+                    "%",
+                    pairs,
+                    run -> run.percentOf(run.used().runtime())));
+            all.add(loss(
+                    name + ": forwarded calls",
+                    "%",
+                    pairs,
+                    run -> run.percentOf(run.used().calls())));
+            all.add(loss(name + ": pauses", "s", pairs, Timeline::pausedSeconds));
         });
         return all;
+    }
+
+    private static Measurement loss(String name, String unit, List<Pair> pairs, ToDoubleFunction<Timeline> figure) {
+        return Measurement.withoutBaseline(
+                name,
+                unit,
+                new Samples(values(pairs, pair -> figure.applyAsDouble(pair.fulcrum.timeline()))),
+                Goal.none());
     }
 
     private static double[] values(List<Pair> pairs, ToDoubleFunction<Pair> figure) {
