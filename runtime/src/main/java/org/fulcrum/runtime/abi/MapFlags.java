@@ -42,5 +42,7 @@ public final class MapFlags {
     private MapFlags() {}
 
     /** Lets children inherit a mapping. */
+    public static final int MADV_DONTFORK = 10;
+
     public static final int MADV_DOFORK = 11;
 }

@@ -23,6 +23,9 @@ public record MemoryArea(
     /** First address after this range. */
     public static final long STAGING_END = 0x5000_0000_0000L;
 
+    /** The whole range. */
+    public static final PageRun STAGING = new PageRun(STAGING_START, STAGING_END);
+
     /** Max number of areas of one process. */
     public static final int MAX_COUNT = 4096;
 

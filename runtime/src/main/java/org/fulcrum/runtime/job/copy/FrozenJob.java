@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.PartLink;
-import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.examination.ContainerFiles;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.JobInventory;
@@ -88,13 +87,10 @@ public final class FrozenJob {
         Map<Integer, ForkedPages.Relative> living = new HashMap<>();
         members.forEach(one -> living.put(
                 one.member.pid(), new ForkedPages.Relative(one.member.pid(), one.frozen.pid(), one.process)));
-        Set<Integer> inContainers = inventory.containers().stream()
-                .flatMap(container -> container.members().stream())
-                .map(Container.Member::pid)
-                .collect(Collectors.toSet());
         List<FamilyPlan.Birth> births = FamilyPlan.of(
                 inventory.family(), inventory.pidInJob(inventory.scope().firstPid()));
-        List<ForkedPages> forks = ForkedPages.of(NewFamily.inOrder(births, inContainers), living, sent.processes());
+        List<ForkedPages> forks =
+                ForkedPages.of(NewFamily.inOrder(births, inventory.pidsInContainers()), living, sent.processes());
         Map<Integer, CapturedProcess> heirs = new HashMap<>();
         forks.forEach(fork -> heirs.putAll(fork.processes()));
         return new FrozenJob(

@@ -120,9 +120,9 @@ public final class JobBuilder implements AutoCloseable {
         memories.putAll(staging.memories());
         if (early == null) {
             early = new EarlyProcesses(
-                    place.root, new EarlyFamily(List.of()), image.time().clocks(), observer::confine);
+                    place.root, EarlyFamily.NONE, image.time().clocks(), observer::confine);
         }
-        NewFamily processes = new NewFamily(early, image, user);
+        NewFamily processes = new NewFamily(early, memories, image, user);
         family = processes;
         ProcessId keeper = ProcessId.of(processes.agent(FamilyPlan.KEEPER).localPid());
         observer.keeperCreated(keeper);
@@ -150,7 +150,9 @@ public final class JobBuilder implements AutoCloseable {
     }
 
     private void readForkedPages(ImageReader reader, JobImage.Fork fork, Agent agent) throws IOException {
-        StagedMemory memory = memories.containsKey(fork.pid()) ? memories.get(fork.pid()) : EarlyProcesses.stage(agent);
+        StagedMemory memory = memories.containsKey(fork.pid())
+                ? memories.get(fork.pid())
+                : Objects.requireNonNull(early).stage(agent);
         memories.put(fork.pid(), memory);
         fork.heirs().forEach(heir -> memories.put(heir, memory));
         memory.arrange(new AreaPages(fork.areas(), PageRuns.decode(fork.pages())));

@@ -35,6 +35,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.container.Container;
+import org.fulcrum.runtime.job.family.CarriedPages;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.family.FamilyPlan;
 import org.fulcrum.runtime.job.family.Kinship;
@@ -46,6 +47,7 @@ import org.fulcrum.runtime.job.scratch.ScratchListing;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.state.ThreadRebuild;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -61,6 +63,7 @@ public final class NewFamily implements AutoCloseable {
 
     private final Agent keeper;
     private final NewSessions sessions;
+    private final CarriedPages carried;
     private final JobImage image;
     private final JobUser user;
     private final List<FamilyPlan.Birth> births;
@@ -69,8 +72,9 @@ public final class NewFamily implements AutoCloseable {
     private final Set<Integer> usedPids = new HashSet<>();
     private final String lastPid = Integer.toString(NextPids.forNewJob());
 
-    /** Takes over the keeper and the agents that already exist. */
-    public NewFamily(EarlyProcesses early, JobImage image, JobUser user) throws IOException {
+    /** Takes over the keeper and the agents that already exist. {@code memories} are the pages that have arrived. */
+    public NewFamily(EarlyProcesses early, Map<Integer, StagedMemory> memories, JobImage image, JobUser user)
+            throws IOException {
         this.image = image;
         sessions = early.sessions();
         this.user = user;
@@ -82,6 +86,7 @@ public final class NewFamily implements AutoCloseable {
                         container.members().forEach(member -> containersByPid.put(member.pid(), container)));
         agents.putAll(early.keepFor(births));
         keeper = agent(FamilyPlan.KEEPER);
+        carried = early.carriedPages(births, memories);
     }
 
     /** Returns the directory of the node that a job sees as a scratch directory. Its parent belongs to the job too. */
@@ -153,11 +158,7 @@ public final class NewFamily implements AutoCloseable {
         for (FamilyPlan.Birth birth : part) {
             Kinship process = birth.process();
             if (!agents.containsKey(process.pid())) {
-                agents.put(
-                        process.pid(),
-                        containerOf(process.pid())
-                                .map(container -> createIn(container, birth))
-                                .orElseGet(() -> EarlyProcesses.create(agent(birth.creator()), birth, this::sparePid)));
+                carried.passTo(birth, agent(birth.creator()), () -> create(birth));
                 sessions.lead(agent(process.pid()), process);
             }
             work.prepare(process.pid(), agent(process.pid()));
@@ -172,6 +173,14 @@ public final class NewFamily implements AutoCloseable {
                 .filter(p -> p.group() != 0)
                 .sorted(Comparator.comparing(p -> groups.contains(p.pid()))) // a founder leaves its group last
                 .forEach(p -> joinGroup(p, p.group()));
+    }
+
+    private Agent create(FamilyPlan.Birth birth) {
+        Agent child = containerOf(birth.process().pid())
+                .map(container -> createIn(container, birth))
+                .orElseGet(() -> EarlyProcesses.create(agent(birth.creator()), birth, this::sparePid));
+        agents.put(birth.process().pid(), child);
+        return child;
     }
 
     private Optional<Container> containerOf(int pid) {

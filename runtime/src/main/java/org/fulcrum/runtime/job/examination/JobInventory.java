@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.job.Holder;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.family.FamilyPlan;
 import org.fulcrum.runtime.job.family.Kinship;
@@ -260,6 +262,14 @@ public final class JobInventory implements AutoCloseable {
     /** Returns the pid by which the job knows a process. A container may know it by another one. */
     public int pidInJob(int pid) {
         return Objects.requireNonNull(pidsInJob.get(pid), "a frozen process has ended");
+    }
+
+    /** Returns the pids that the processes of containers have in the job. */
+    public Set<Integer> pidsInContainers() {
+        return containers().stream()
+                .flatMap(container -> container.members().stream())
+                .map(Container.Member::pid)
+                .collect(Collectors.toSet());
     }
 
     public List<Kinship> family() {

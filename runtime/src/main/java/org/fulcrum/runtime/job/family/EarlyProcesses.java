@@ -25,6 +25,7 @@ import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.proc.ProcessMemoryFile;
 import org.fulcrum.runtime.linux.sys.Clocks;
+import org.fulcrum.runtime.platform.PageRun;
 
 /** The keeper of a new job, and the agents that exist before the job is frozen. {@code NewFamily} takes them over. */
 public final class EarlyProcesses implements AutoCloseable {
@@ -125,16 +126,26 @@ public final class EarlyProcesses implements AutoCloseable {
 
     /** Makes an agent receive the pages of a process that still runs. */
     public StagedMemory stage(int pid) throws IOException {
-        return stage(agent(pid));
+        return stage(agent(family.holderOf(pid)), family.rangeOf(pid));
     }
 
-    /** Makes any agent receive pages. */
-    public static StagedMemory stage(Agent agent) throws IOException {
-        return new StagedMemory(
-                agent.localPid(),
-                (nr, arguments) ->
-                        agent.call(nr, Arrays.stream(arguments).boxed().toArray()),
-                new ProcessMemoryFile(agent.localPid()));
+    /** Makes any agent of the job receive pages for itself. */
+    public StagedMemory stage(Agent agent) throws IOException {
+        return stage(agent, family.ownRange());
+    }
+
+    private static StagedMemory stage(Agent agent, PageRun range) throws IOException {
+        return new StagedMemory(agent.localPid(), callsOf(agent), new ProcessMemoryFile(agent.localPid()), range);
+    }
+
+    static StagedMemory.Calls callsOf(Agent agent) {
+        return (nr, arguments) ->
+                agent.call(nr, Arrays.stream(arguments).boxed().toArray());
+    }
+
+    /** Returns the means to pass the pages of containers on. Must follow {@link #keepFor}. */
+    public CarriedPages carriedPages(List<FamilyPlan.Birth> births, Map<Integer, StagedMemory> memories) {
+        return new CarriedPages(family, births, Map.copyOf(agents), memories);
     }
 
     /** Ends the agents that a frozen job does not need. Returns the others by their pids, including the keeper. */

@@ -81,7 +81,8 @@ public final class CheckpointDestination extends ImageDestination {
         files = new CheckpointDraft(draft.directory(), record.epoch(), context.agentOf(move.user(), 0));
         long trackedBytes = increments.storeRounds(
                 files.pages(),
-                JobPrecopy.largeProcesses(context, preflight, handover, progress.timing()),
+                JobPrecopy.largeProcesses(
+                        context, preflight, handover, progress.timing(), pid -> !JobPrecopy.isInContainer(pid)),
                 () -> context.home().members(move.job()));
         files.image().prepare(Math.max(0, offeredBytes - Math.max(trackedBytes, increments.storedBytes())));
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.Reason;
@@ -52,7 +53,8 @@ final class JobPrecopy implements AutoCloseable {
     /** Copies the memory of the job's large processes, and its large files, while the job runs. */
     void run(JobPreflight preflight, Handover handover, MoveProgress progress) throws IOException {
         Job job = handover.record().job();
-        Map<Integer, RunningProcess> processes = largeProcesses(context, preflight, handover, progress.timing());
+        Map<Integer, RunningProcess> processes =
+                largeProcesses(context, preflight, handover, progress.timing(), _ -> true);
         if (processes.isEmpty() && !Precopy.isWorthRounds(preflight.largeFileBytes(), progress.timing())) {
             return;
         }
@@ -62,12 +64,14 @@ final class JobPrecopy implements AutoCloseable {
         try {
             files.addAll(shared.open(found, preflight.agent()));
             files.addAll(scratch.open(found, preflight.agent()));
-            early = plan(found.inventory()).map(births -> EarlyFamily.of(births, processes.keySet()));
+            early = plan(found.inventory())
+                    .map(births -> EarlyFamily.of(
+                            births, processes.keySet(), found.inventory().pidsInContainers()));
         } finally {
             preflight.release(found);
         }
         if (early.isPresent()) {
-            processes.keySet().retainAll(early.get().pids());
+            processes.keySet().retainAll(early.get().stagedPids());
             String token = link.ask(
                             new JobMessage.Stage(early.get(), Clocks.of(job.firstPid())), JobMessage.Begun.class)
                     .pagesToken();
@@ -86,18 +90,18 @@ final class JobPrecopy implements AutoCloseable {
 
     /** Returns the processes whose memory is worth rounds, by their pids in the job, parents first. */
     static Map<Integer, RunningProcess> largeProcesses(
-            JobContext context, JobPreflight preflight, Handover handover, MoveTiming timing) {
+            JobContext context, JobPreflight preflight, Handover handover, MoveTiming timing, IntPredicate isWanted) {
         Job job = handover.record().job();
         List<Integer> large = Precopy.candidates(
                 context.home().members(job).stream()
-                        .filter(pid -> !isInContainer(pid) && !preflight.heirs().contains(pid))
+                        .filter(pid -> isWanted.test(pid) && !preflight.heirs().contains(pid))
                         .toList(),
                 timing);
         UnaryOperator<RunningProcess> guarded = context.protection().stopsOf(job);
         Map<Integer, RunningProcess> processes = new LinkedHashMap<>();
         for (int pid : ProcFs.parentsFirst(Set.copyOf(large))) {
             processes.put(
-                    PidNamespace.innerId(pid),
+                    PidNamespace.idSeenBy(job.firstPid(), pid),
                     guarded.apply(new ProcessAtHome(
                             pid,
                             handover.copy().recordOf(ProcessId.of(pid)),
@@ -117,7 +121,7 @@ final class JobPrecopy implements AutoCloseable {
     }
 
     /** The new home can create the namespaces of a container only from its frozen state. */
-    private static boolean isInContainer(int pid) {
+    static boolean isInContainer(int pid) {
         try {
             return !Files.isSameFile(Path.of("/proc/" + pid + "/ns/user"), Path.of("/proc/self/ns/user"));
         } catch (IOException ended) {

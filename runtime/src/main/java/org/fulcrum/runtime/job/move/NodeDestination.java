@@ -117,7 +117,7 @@ public final class NodeDestination implements JobDestination {
         Optional<EarlyFamily> early = precopy.usableFor(frozen.inventory(), members);
         isStaged = early.isPresent();
         return new HeadStart(
-                early.map(EarlyFamily::pids).orElse(Set.of()),
+                early.map(EarlyFamily::stagedPids).orElse(Set.of()),
                 isStaged ? precopy::selectorOf : HeadStart.NONE.selectors(),
                 precopy.shared().indexesIn(frozen),
                 precopy.scratch().findIn(frozen));

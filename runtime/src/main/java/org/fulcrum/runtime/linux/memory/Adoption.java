@@ -11,23 +11,23 @@ import org.fulcrum.runtime.linux.pages.GuardPages;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.trace.Injection.Step;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
-import org.fulcrum.runtime.platform.MemoryArea;
 import org.fulcrum.runtime.platform.Vma;
 
 /**
  * The work with which a stopped process takes over its {@link StagedMemory}.
  *
  * @param mappings the mappings that the steps create, sorted by address
+ * @param stagingStart first address of the staged memory
  * @param stagingEnd first address after the staged memory; 0 if there is none
  * @param earlier the mappings with their flags that the process had before the staging
  */
-public record Adoption(List<Vma> mappings, List<Step> steps, long stagingEnd, List<Vma> earlier) {
+public record Adoption(List<Vma> mappings, List<Step> steps, long stagingStart, long stagingEnd, List<Vma> earlier) {
     /** The work of a process without staged memory. */
-    public static final Adoption NONE = new Adoption(List.of(), List.of(), 0, List.of());
+    public static final Adoption NONE = new Adoption(List.of(), List.of(), 0, 0, List.of());
 
     /** Like {@link #NONE}, for a deputy. Reads the flags of its mappings now, so that the pause does not have to. */
     public static Adoption withoutPages(int pid) throws IOException {
-        return new Adoption(List.of(), List.of(), 0, GuardPages.splitMappings(pid, ProcFs.mappingsWithFlags(pid)));
+        return new Adoption(List.of(), List.of(), 0, 0, GuardPages.splitMappings(pid, ProcFs.mappingsWithFlags(pid)));
     }
 
     /**
@@ -42,7 +42,7 @@ public record Adoption(List<Vma> mappings, List<Step> steps, long stagingEnd, Li
         earlier.forEach(v -> byEnd.put(v.end(), v));
         List<Vma> own = new ArrayList<>();
         for (Vma v : process.mappings()) {
-            if (v.inode() != 0 || v.start() < MemoryArea.STAGING_START || v.end() > stagingEnd) {
+            if (v.inode() != 0 || v.start() < stagingStart || v.end() > stagingEnd) {
                 own.addAll(withFlags(v, byEnd.tailMap(v.start(), false).values()));
             }
         }

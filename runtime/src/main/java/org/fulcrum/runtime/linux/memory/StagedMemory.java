@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.linux.memory;
 
 import static org.fulcrum.runtime.abi.MapFlags.MADV_DOFORK;
+import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTFORK;
 import static org.fulcrum.runtime.abi.MapFlags.MADV_DONTNEED;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_FIXED_NOREPLACE;
 import static org.fulcrum.runtime.abi.MapFlags.MAP_GROWSDOWN;
@@ -45,13 +46,15 @@ public final class StagedMemory implements AutoCloseable {
     /** Min size of a range of outdated pages that is freed before the pause. */
     private static final long MIN_FREED_BYTES = 256 << 10;
 
-    private final Calls calls;
-    private final ProcessMemoryFile memory;
+    private final PageRun range;
+    private Calls calls;
+    private volatile ProcessMemoryFile memory;
     private final List<Vma> ownMappings;
     private volatile Places places = new Places(List.of(), List.of());
     private PageRuns staged = PageRuns.NONE;
-    private long nextPlace = MemoryArea.STAGING_START;
+    private long nextPlace;
     private boolean isOpen = true;
+    private boolean isPassedOn;
 
     /** Executes system calls in the process. */
     public interface Calls {
@@ -88,11 +91,18 @@ public final class StagedMemory implements AutoCloseable {
 
     /** Prepares a process, and takes over the file of its memory. */
     public StagedMemory(int pid, Calls calls, ProcessMemoryFile memory) throws IOException {
+        this(pid, calls, memory, MemoryArea.STAGING);
+    }
+
+    /** Uses only a part of the addresses for staging, so that a process can have the pages of several programs. */
+    public StagedMemory(int pid, Calls calls, ProcessMemoryFile memory, PageRun range) throws IOException {
+        this.range = range;
+        nextPlace = range.start();
         this.calls = calls;
         this.memory = memory;
         try {
             calls.call(Nr.MUNLOCKALL); // otherwise, the kernel may fill each new mapping
-            calls.call(Nr.MUNMAP, MemoryArea.STAGING_START, MemoryArea.STAGING_END - MemoryArea.STAGING_START);
+            calls.call(Nr.MUNMAP, range.start(), range.length());
             ownMappings = GuardPages.splitMappings(pid, ProcFs.mappingsWithFlags(pid));
         } catch (IOException | RuntimeException e) {
             memory.close();
@@ -135,7 +145,7 @@ public final class StagedMemory implements AutoCloseable {
         }
         long step = area.length() >= GIGABYTE ? GIGABYTE : HUGE_PAGE_BYTES;
         long place = nextPlace + (area.start() - nextPlace & step - 1);
-        if (place + area.length() > MemoryArea.STAGING_END) {
+        if (place + area.length() > range.end()) {
             throw new KernelException("finding addresses for the copied memory", Errno.ENOMEM);
         }
         nextPlace = place + area.length() + HUGE_PAGE_BYTES;
@@ -159,7 +169,7 @@ public final class StagedMemory implements AutoCloseable {
         PageRuns large = PageRuns.of(staged.minus(existing).stream()
                 .filter(run -> run.length() >= MIN_FREED_BYTES)
                 .toArray(PageRun[]::new));
-        places.of(large).forEach(range -> require(Nr.MADVISE, range.start(), range.length(), MADV_DONTNEED));
+        places.of(large).forEach(run -> require(Nr.MADVISE, run.start(), run.length(), MADV_DONTNEED));
         staged = staged.minus(large);
     }
 
@@ -217,7 +227,15 @@ public final class StagedMemory implements AutoCloseable {
      * Lets the later children of the process inherit the pages. Each of them can then take its part by {@link #adopt}.
      */
     public synchronized void passToChildren() {
-        calls.call(Nr.MADVISE, MemoryArea.STAGING_START, nextPlace - MemoryArea.STAGING_START, MADV_DOFORK);
+        calls.call(Nr.MADVISE, range.start(), nextPlace - range.start(), MADV_DOFORK);
+        isPassedOn = true;
+    }
+
+    /** Continues in a descendant that has inherited the pages, and takes over the file of its memory. */
+    public synchronized void continueIn(Calls descendant, ProcessMemoryFile itsMemory) {
+        memory.close();
+        calls = descendant;
+        memory = itsMemory;
     }
 
     /** Ends the staging. Returns the work that gives the kept pages of a captured program their real addresses. */
@@ -231,6 +249,9 @@ public final class StagedMemory implements AutoCloseable {
             throw new IOException("the image lists copied pages that have not arrived");
         }
         List<Step> steps = new ArrayList<>();
+        if (isPassedOn) { // the mappings must have the flags that MemoryArea.asMapping reports
+            steps.add(Step.tolerant("madvise", Nr.MADVISE, range.start(), nextPlace - range.start(), MADV_DONTFORK));
+        }
         old.of(MemoryArea.allPages(old.areas()).minus(inherited))
                 .forEach(unused -> steps.add(Step.of("munmap", Nr.MUNMAP, unused.start(), unused.length())));
         for (MemoryArea area : kept.areas()) {
@@ -251,7 +272,12 @@ public final class StagedMemory implements AutoCloseable {
                 .minus(captured.pageRuns())
                 .forEach(freed ->
                         steps.add(Step.of("madvise", Nr.MADVISE, freed.start(), freed.length(), MADV_DONTNEED)));
-        return new Adoption(kept.areas().stream().map(MemoryArea::asMapping).toList(), steps, nextPlace, ownMappings);
+        return new Adoption(
+                kept.areas().stream().map(MemoryArea::asMapping).toList(),
+                steps,
+                range.start(),
+                nextPlace,
+                ownMappings);
     }
 
     /** Ends the staging, and frees its memory. The process must still execute calls. */
@@ -263,7 +289,7 @@ public final class StagedMemory implements AutoCloseable {
     private void unmapAll() {
         places = new Places(List.of(), List.of());
         staged = PageRuns.NONE;
-        calls.call(Nr.MUNMAP, MemoryArea.STAGING_START, nextPlace - MemoryArea.STAGING_START);
+        calls.call(Nr.MUNMAP, range.start(), nextPlace - range.start());
     }
 
     /** Ends the staging. The memory stays in the process. */
