@@ -41,8 +41,9 @@ public final class MapFlags {
 
     private MapFlags() {}
 
-    /** Lets children inherit a mapping. */
+    /** Keeps children from inheriting a mapping. */
     public static final int MADV_DONTFORK = 10;
 
+    /** Lets children inherit a mapping. */
     public static final int MADV_DOFORK = 11;
 }

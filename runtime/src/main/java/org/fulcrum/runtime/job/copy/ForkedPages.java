@@ -175,25 +175,13 @@ record ForkedPages(JobImage.Fork fork, Map<Integer, PageRuns> sources, Map<Integ
                     ranges.add(run);
                 });
             });
-            writer.writeContent(Entries.fork(fork.pid()), new Content() {
-                @Override
-                public long size() {
-                    return unsentBytes();
-                }
-
-                @Override
-                public Iterable<PageRun> ranges() {
-                    return ranges;
-                }
-
-                @Override
-                public int read(long offset, long address, int length) throws IOException {
-                    progress.accept(length);
-                    return Objects.requireNonNull(contentsByStart.floorEntry(offset))
-                            .getValue()
-                            .read(offset, address, length);
-                }
-            });
+            writer.writeContent(
+                    Entries.fork(fork.pid()), Content.of(unsentBytes(), ranges, (offset, address, length) -> {
+                        progress.accept(length);
+                        return Objects.requireNonNull(contentsByStart.floorEntry(offset))
+                                .getValue()
+                                .read(offset, address, length);
+                    }));
         } finally {
             memories.forEach(ProcessMemory::close);
         }

@@ -308,14 +308,19 @@ public final class NewFamily implements AutoCloseable {
 
     /** Creates a thread of a process. In a container without own pids, only the keeper may choose the thread's id. */
     void createThread(int pid, TracedProcess process, int tid) {
-        if (containerOf(pid).map(NewFamily::hasOwnPids).orElse(true)) {
+        Optional<Container> container = containerOf(pid);
+        if (container.isEmpty()) {
             ThreadRebuild.create(process, List.of(tid));
             return;
         }
-        synchronized (this) {
-            keeper.write(LAST_PID, Integer.toString(tid - 1));
-            ThreadRebuild.createWithNextId(process, tid);
-            keeper.write(LAST_PID, lastPid);
+        synchronized (this) { // each thread of a container gets the next free id of the job
+            if (hasOwnPids(container.get())) {
+                ThreadRebuild.create(process, List.of(tid));
+            } else {
+                keeper.write(LAST_PID, Integer.toString(tid - 1));
+                ThreadRebuild.createWithNextId(process, tid);
+                keeper.write(LAST_PID, lastPid);
+            }
         }
     }
 

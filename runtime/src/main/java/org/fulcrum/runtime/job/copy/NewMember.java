@@ -38,7 +38,6 @@ import org.fulcrum.runtime.platform.Vma;
 
 /** Turns an agent into a process of the job. The process dies with its tracer until it is complete. */
 public final class NewMember implements ImageReader.Member, AutoCloseable {
-
     private final JobImage.Member member;
     private final NewFamily family;
     private final JobUser user;

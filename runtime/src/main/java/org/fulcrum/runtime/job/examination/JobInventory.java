@@ -216,7 +216,6 @@ public final class JobInventory implements AutoCloseable {
         pidsInJob.put(pid, family.getLast().pid());
         containers.add(pid, parent, family.getLast());
         if (!isZombie) {
-
             readDescriptors(pid);
         }
     }

@@ -104,22 +104,22 @@ public record EarlyFamily(List<FamilyPlan.Birth> births, List<Carried> carried) 
     public boolean fits(List<FamilyPlan.Birth> frozen) {
         Map<Integer, FamilyPlan.Birth> byPid = byPid(frozen);
         Set<Integer> pids = pids();
-        boolean reachesAll = carried.stream()
-                .filter(process -> byPid.containsKey(process.pid))
-                .allMatch(process -> nearest(byPid, process.pid, pids::contains) == process.carrier);
-        return reachesAll
-                && births.stream().allMatch(early -> {
-                    FamilyPlan.Birth now = byPid.get(early.process().pid());
-                    return now == null
-                            || now.creator() == early.creator()
-                                    && now.process().parent() == early.process().parent()
-                                    && now.process().session()
-                                            == early.process().session()
-                                    && now.process().terminal()
-                                            == early.process().terminal()
-                                    && now.process().exitSignal()
-                                            == early.process().exitSignal();
-                });
+        return births.stream()
+                        .allMatch(early -> hasSamePlace(
+                                early, byPid.getOrDefault(early.process().pid(), early)))
+                && carried.stream()
+                        .filter(process -> byPid.containsKey(process.pid))
+                        .allMatch(process -> nearest(byPid, process.pid, pids::contains) == process.carrier);
+    }
+
+    private static boolean hasSamePlace(FamilyPlan.Birth early, FamilyPlan.Birth frozen) {
+        Kinship before = early.process();
+        Kinship now = frozen.process();
+        return frozen.creator() == early.creator()
+                && now.parent() == before.parent()
+                && now.session() == before.session()
+                && now.terminal() == before.terminal()
+                && now.exitSignal() == before.exitSignal();
     }
 
     /** Returns the processes that the frozen job no longer has, children first. */

@@ -75,7 +75,6 @@ public final class MemberWorkers implements AutoCloseable {
     }
 
     private <R> CompletableFuture<R> supply(Supplier<R> work) {
-
         places.acquireUninterruptibly();
         CompletableFuture<R> result = CompletableFuture.supplyAsync(
                 () -> {

@@ -74,7 +74,6 @@ public final class CheckpointDestination extends ImageDestination {
     @Override
     public void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException {
         MoveRecord move = handover.record();
-
         Draft draft = beginDraft(record.image(), move, preflight, progress);
         boolean unusedWhole = guard.sync(); // so the pause need not wait for the job's earlier writes
         hasValidIncrements = false;
