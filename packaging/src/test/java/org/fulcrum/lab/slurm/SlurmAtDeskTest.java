@@ -156,6 +156,7 @@ class SlurmAtDeskTest extends SlurmSite {
             console.read("#card-n2 .absence", "new memory");
             console.read("#card-n2 .dead-badge", "off");
             console.see("#card-n1:dead");
+            console.press("#screen-overview"); // the panel keeps its width while the pointer is on the map
             console.read("#attention-silent-n1 .attention-text", "1 job is unreachable");
             console.pictures("off-beside-dead");
             assertEquals(
