@@ -290,6 +290,28 @@ static void large_send(void)
 	SHOW(recv(ends[0], received, LARGE_BYTES, MSG_DONTWAIT));
 }
 
+static void send_large_message(void)
+{
+	struct iovec parts[] = {{large + 100, LARGE_BYTES - 100}, {large, 100}};
+	struct msghdr message = {.msg_iov = parts, .msg_iovlen = 2};
+
+	SHOW(sendmsg(ends[1], &message, MSG_DONTWAIT | MSG_NOSIGNAL));
+	SHOW(recv(ends[0], received, LARGE_BYTES, MSG_WAITALL));
+	SHOW(memcmp(received, large + 100, LARGE_BYTES - 100) || memcmp(received + LARGE_BYTES - 100, large, 100));
+}
+
+static void large_message_in_stream(void)
+{
+	connect_ends(SOCK_STREAM);
+	send_large_message();
+}
+
+static void large_datagram(void)
+{
+	connect_ends(SOCK_DGRAM);
+	send_large_message();
+}
+
 static void queue_large_message(void)
 {
 	connect_ends(SOCK_SEQPACKET);
@@ -356,6 +378,8 @@ static const struct {
 	{"large-read-with-flags", large_read_with_flags, NULL},
 	{"direct-write-of-odd-length", direct_write_of_odd_length, NULL},
 	{"large-send", large_send, NULL},
+	{"large-message-in-stream", large_message_in_stream, NULL},
+	{"large-datagram", large_datagram, NULL},
 	{"large-receive", large_receive, queue_large_message},
 	{"large-peek", large_peek, NULL},
 	{"vector-of-values", vector_of_values, NULL},

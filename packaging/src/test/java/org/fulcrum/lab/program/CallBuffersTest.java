@@ -51,6 +51,8 @@ class CallBuffersTest {
         "large-read-with-flags, n1",
         "direct-write-of-odd-length, n1|n2", // a file system without O_DIRECT gives no reason to come home
         "large-send, n1",
+        "large-message-in-stream, n2",
+        "large-datagram, n1",
         "large-receive, n1",
         "large-peek, n1",
         "vector-of-values, n1",

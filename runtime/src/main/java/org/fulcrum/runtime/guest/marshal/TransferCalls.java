@@ -232,11 +232,9 @@ final class TransferCalls {
         if (total < 0) {
             return total;
         }
-        if (setPieces(total) < total) {
-            return CallMarshal.NEEDS_HOME; // a datagram must not be divided
-        }
-        failed = frame.addGathered(1, vectors.pieces(), (int) total);
-        useSendtoArguments(total);
+        long bytes = setPieces(total);
+        failed = frame.addGathered(1, pieces, (int) bytes);
+        useSendtoArguments(bytes);
         int nameLength = Math.min(header.getInt(8), NestedCalls.MAX_NAME_BYTES); // the kernel ignores the rest
         if (failed == 0 && header.getLong(0) != 0 && nameLength > 0) {
             frame.arguments()[5] = nameLength;
