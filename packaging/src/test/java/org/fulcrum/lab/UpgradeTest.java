@@ -59,7 +59,7 @@ class UpgradeTest {
                             node,
                             "sed",
                             "-i",
-                            "/^checkpoint\\|^reboot/d",
+                            "/^checkpoint\\|^reboot\\|^fence/d",
                             stop(node).configFile().toString())
                     .requireSuccess();
         }
