@@ -13,7 +13,7 @@
 
 #include "lease.h"
 
-enum { ADLER_MODULUS = 65521, ADLER_RUN = 5552, RESERVED_BYTES = 64 << 10 };
+enum { ADLER_MODULUS = 65521, ADLER_RUN = 5552 };
 
 /* The path and the data follow. The checksum is Adler-32 of all later bytes of the record. */
 struct head {
@@ -26,7 +26,6 @@ static const char first_line[] = "fulcrum-undo 1\n";
 static int file = -1;
 static int unsynced_parent = -1; /* the directory, until it has the name of the log on its disk */
 static bool is_dirty;
-static off_t reserved_end;
 static char saved[PATH_MAX];
 static unsigned long saved_count;
 
@@ -68,7 +67,6 @@ void undo_log_begin(const char *directory, const char *number)
 	if (file < 0 || write(file, first_line, strlen(first_line)) < 0 || mkdir(saved, 0700) != 0)
 		give_up_writing(errno);
 	is_dirty = true;
-	reserved_end = 0;
 }
 
 static uint32_t adler(uint32_t sum, const unsigned char *bytes, size_t count)
@@ -104,20 +102,8 @@ void undo_log_add(enum undo_kind kind, const char *path, const struct stat *stat
 	is_dirty = true;
 }
 
-/* A record that overwrites zeros changes no size, so its sync needs no commit of the file system's journal. */
-static void reserve(void)
-{
-	static char zeros[RESERVED_BYTES];
-	off_t end = lseek(file, 0, SEEK_CUR);
-
-	if (end >= reserved_end && pwrite(file, zeros, sizeof(zeros), end) > 0)
-		reserved_end = end + RESERVED_BYTES;
-}
-
 void undo_log_sync(void)
 {
-	if (file >= 0 && is_dirty)
-		reserve();
 	if (file >= 0 && unsynced_parent >= 0 && fsync(unsynced_parent) != 0 && errno != EINVAL)
 		give_up_writing(errno);
 	if (file >= 0 && is_dirty && fdatasync(file) != 0)

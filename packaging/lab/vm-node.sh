@@ -16,8 +16,11 @@ mount -t tmpfs tmpfs /run
 mkdir -p /run/fulcrum
 mount -t cgroup2 cgroup2 /sys/fs/cgroup
 if [ -z "$node" ]; then
-  mkdir -p /run/lock /var/lib/fulcrum-lab
-  for directory in /tmp /dev/shm /var/lib/fulcrum-lab; do mount -t tmpfs tmpfs "$directory"; done
+  mkdir -p /run/lock /run/shared-lib
+  # The last lab of the surrounding machine removes /var/lib/fulcrum-lab, and a mount on it would disappear.
+  mount --bind /var/lib /run/shared-lib
+  for directory in /tmp /dev/shm /var/lib; do mount -t tmpfs tmpfs "$directory"; done
+  find /run/shared-lib -mindepth 1 -maxdepth 1 ! -name fulcrum-lab -exec ln -st /var/lib {} +
   ln -s /proc/self/fd /dev/fd
   ip link set lo up
   status=0

@@ -41,8 +41,10 @@ final class SweepLab implements AutoCloseable {
      *
      * @param output standard output of all jobs, in a fixed order
      * @param jobSeconds the processor time of the jobs themselves
+     * @param secondsByJob this time for each job; empty with Fulcrum, because the shell that starts a job does not see
+     *     its time on other nodes
      */
-    record Run(Timeline timeline, String output, double jobSeconds) {
+    record Run(Timeline timeline, String output, double jobSeconds, List<Double> secondsByJob) {
         /** Returns the jobs' part of the capacity, in percent. The speed of the machine does not change it. */
         double use() {
             return timeline.percentOf(jobSeconds);
@@ -70,7 +72,7 @@ final class SweepLab implements AutoCloseable {
         Timeline timeline = run(jobs, """
     while read -r job; do n=$((n + 1)); fulcrum run %s -- ./job $job >out.$n </dev/null & all+=" $!"; done <jobs
     for pid in $all; do wait $pid; done""".formatted(options));
-        return new Run(timeline, takeOutput(), timeline.used().jobs());
+        return new Run(timeline, takeOutput(), timeline.used().jobs(), List.of());
     }
 
     /** Runs the jobs with GNU parallel, two per node at a time. The jobs on n1 need no ssh. */
@@ -79,19 +81,15 @@ final class SweepLab implements AutoCloseable {
                 jobs,
                 "PARALLEL_HOME=$PWD parallel --ssh '%s' -S 2/:,2/n2,2/n3 --colsep ' ' 'cd %s; ./job {1} {2} >out.{#} && times >time.{#}' <jobs"
                         .formatted(ssh.command(), directory));
+        List<Double> seconds = processorSeconds(jobs.size());
         return new Run(
                 timeline,
                 takeOutput(),
-                processorSeconds(jobs.size()).stream()
-                        .mapToDouble(Double::doubleValue)
-                        .sum());
+                seconds.stream().mapToDouble(Double::doubleValue).sum(),
+                seconds);
     }
 
-    /**
-     * Returns the processor time of each job of the last {@link #withParallel}. A run with Fulcrum cannot show this,
-     * because a parent does not see the processor time that its child has used on another node.
-     */
-    List<Double> processorSeconds(int count) {
+    private List<Double> processorSeconds(int count) {
         return output("paste -s $(seq -f time.%.0f " + count + ")")
                 .lines()
                 .map(line -> SHELL_TIME

@@ -57,10 +57,25 @@ final class Sweeps {
 
     private record JobTime(double startSeconds, double roundSeconds) {}
 
-    /** One way to run a sweep with Fulcrum, and its max time as a multiple of its baseline. */
-    private record Way(String name, String options, String jobMoves, double maxRatio) {
-        boolean keepsScriptsAtHome() {
-            return options.isEmpty() && !jobMoves.equals("all");
+    /** One way to run a sweep with Fulcrum. */
+    private enum Way {
+        BEST_HOME("--home best", "--home best", "best"),
+        ALL_JOBS("jobMoves=all", "", "all"),
+        SCRIPTS_AT_HOME("default policy", "", "best");
+
+        private final String label;
+        private final String options;
+        private final String jobMoves;
+
+        Way(String label, String options, String jobMoves) {
+            this.label = label;
+            this.options = options;
+            this.jobMoves = jobMoves;
+        }
+
+        /** Returns the max time of a sweep, as a multiple of its baseline. */
+        double maxRatio(JobSet jobs) {
+            return this != BEST_HOME ? 1.1 : jobs.equals(LONG) ? 0.95 : 1;
         }
     }
 
@@ -72,13 +87,10 @@ final class Sweeps {
 
     static List<Measurement> shortJobs(Effort effort) throws IOException, InterruptedException {
         Sweeps sweeps = new Sweeps();
-        List<Way> ways = List.of(
-                new Way("--home best", "--home best", "best", 1),
-                new Way("jobMoves=all", "", "all", 1.1),
-                new Way("default policy", "", "best", 1.1));
+
         for (JobSet jobs : List.of(MIXED, OTHER)) {
             for (int round = 1; round <= effort.sweepRounds(); round++) {
-                sweeps.compare(jobs, round, ways);
+                sweeps.compare(jobs, round, List.of(Way.values()));
             }
         }
         return sweeps.measurements();
@@ -86,7 +98,7 @@ final class Sweeps {
 
     static List<Measurement> longJobs() throws IOException, InterruptedException {
         Sweeps sweeps = new Sweeps();
-        sweeps.compare(LONG, 1, List.of(new Way("--home best", "--home best", "best", 0.95)));
+        sweeps.compare(LONG, 1, List.of(Way.BEST_HOME));
         return sweeps.measurements();
     }
 
@@ -131,21 +143,21 @@ final class Sweeps {
             List<String> jobs = arguments(lab, set, round);
             SweepLab.Run parallel = lab.withParallel(jobs);
             timelines.put(PARALLEL, parallel.timeline());
-            double bestShare = bestShare(jobs, lab.processorSeconds(jobs.size()));
+            double bestShare = shareWithScriptsAtHome(jobs, parallel.secondsByJob());
             for (Way way : ways) {
                 SweepLab.Run run = lab.withFulcrum(jobs, way.options, way.jobMoves);
                 if (!run.output().equals(parallel.output())) {
                     throw new AssertionError(
-                            way.name + ": the jobs printed\n" + run.output() + "instead of\n" + parallel.output());
+                            way.label + ": the jobs printed\n" + run.output() + "instead of\n" + parallel.output());
                 }
                 double baseline = run.jobSeconds()
-                        * (way.keepsScriptsAtHome()
+                        * (way == Way.SCRIPTS_AT_HOME
                                 ? bestShare / SweepLab.CPUS
                                 : parallel.timeline().seconds() / parallel.jobSeconds());
                 System.err.printf(
                         "bench: %s: %.1f s, baseline %.1f s%n",
-                        way.name, run.timeline().seconds(), baseline);
-                timelines.put(way.name, run.timeline());
+                        way.label, run.timeline().seconds(), baseline);
+                timelines.put(way.label, run.timeline());
                 results.computeIfAbsent(new Row(set, way), _ -> new ArrayList<>())
                         .add(new Pair(run, parallel, baseline));
             }
@@ -156,7 +168,7 @@ final class Sweeps {
         System.err.println("bench: the timelines are in " + picture);
     }
 
-    private static double bestShare(List<String> jobs, List<Double> seconds) {
+    private static double shareWithScriptsAtHome(List<String> jobs, List<Double> seconds) {
         Map<Boolean, List<Double>> byScript = IntStream.range(0, jobs.size())
                 .boxed()
                 .collect(Collectors.partitioningBy(
@@ -169,14 +181,14 @@ final class Sweeps {
     private List<Measurement> measurements() {
         List<Measurement> all = new ArrayList<>();
         results.forEach((row, pairs) -> {
-            String name = row.jobs.name + " jobs, " + row.way.name;
+            String name = row.jobs.name + " jobs, " + row.way.label;
             all.add(Measurement.withBaseline(
                     name,
                     "s",
                     values(pairs, pair -> pair.fulcrum.timeline().seconds()),
-                    row.way.keepsScriptsAtHome() ? "best possible with the scripts at home" : PARALLEL,
+                    row.way == Way.SCRIPTS_AT_HOME ? "best possible with the scripts at home" : PARALLEL,
                     values(pairs, Pair::baselineSeconds),
-                    Goal.atMost(row.way.maxRatio)));
+                    Goal.atMost(row.way.maxRatio(row.jobs))));
             all.add(Measurement.withBaseline(
                     name + ": use",
                     "%",

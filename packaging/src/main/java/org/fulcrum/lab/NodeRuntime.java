@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 
@@ -142,6 +143,17 @@ public final class NodeRuntime {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Starts a move, and returns its result as soon as the move waits at a fault point. */
+    public <T> T holdAt(Enum<?> point, Supplier<T> start) {
+        setFaultPoint(point.name(), "hold");
+        T move = start.get();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!Files.exists(heldFile())) {
+            pollOrFail(deadline, "did not reach " + point);
+        }
+        return move;
     }
 
     /** Returns the file of a fault point. The runtime deletes the file when a move reaches that point. */

@@ -181,6 +181,12 @@ public final class Programs {
         return path(name);
     }
 
+    /** Compiles a C program into a directory that all nodes of a lab share, and returns its path. */
+    public static Path compileForAll(Lab lab, String name) throws IOException {
+        compile(name, lab.stateDirectory());
+        return lab.stateDirectory().resolve(name);
+    }
+
     private static void compile(String name, Path directory, String... flags) throws IOException {
         copy(name + ".c", directory);
         List<String> command = new ArrayList<>(List.of("gcc", "-O2", "-Wall", "-Wextra", "-Werror", "-pthread"));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -52,16 +53,17 @@ class UpgradeTest {
         lab = Lab.up("t-upgrade", NODES.size(), Map.of(), List.of("n1: stop.own=stay"));
     }
 
+    /** The old release refuses the keys that it does not know. */
     @BeforeEach
-    void startOldRelease() {
+    void startOldRelease() throws IOException {
+        String oldKeys = Files.readString(oldRelease.resolve("docs/configuration.md"));
         for (String node : NODES) {
-            lab.exec(
-                            node,
-                            "sed",
-                            "-i",
-                            "/^checkpoint\\|^reboot\\|^fence/d",
-                            stop(node).configFile().toString())
-                    .requireSuccess();
+            Path config = stop(node).configFile();
+            Files.write(
+                    config,
+                    Files.readAllLines(config).stream()
+                            .filter(line -> oldKeys.contains("`" + line.split("=", 2)[0] + "`"))
+                            .toList());
         }
         lab.exec(
                         "n1",

@@ -11,7 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
@@ -66,13 +65,7 @@ class CheckpointMemoryTest {
     }
 
     private ScriptJob startPages(String arguments) throws IOException {
-        LabNode node = LabNode.of(lab, "n1");
-        Path program = lab.stateDirectory().resolve("pages");
-        Files.copy(
-                node.file(Programs.compile(node, "pages")),
-                program,
-                StandardCopyOption.REPLACE_EXISTING,
-                StandardCopyOption.COPY_ATTRIBUTES);
+        Path program = Programs.compileForAll(lab, "pages");
         return start("{ sleep 0.5; touch ready; " + UNTIL_GO + "; } | " + program + " " + arguments);
     }
 

@@ -1,6 +1,7 @@
 package org.fulcrum.lab.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -8,16 +9,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.testing.SecondTier;
@@ -82,26 +79,19 @@ class ConfinedJobsTest {
     @ParameterizedTest
     @ValueSource(strings = {"--unshare-pid --proc /proc", "--new-session"})
     void memoryOfAContainerIsCopiedWhileItRuns(String options) throws IOException {
-        LabNode node = LabNode.of(lab, "n1");
-        Path pages = lab.stateDirectory().resolve("pages");
-        Files.copy(
-                node.file(Programs.compile(node, "pages")),
-                pages,
-                StandardCopyOption.REPLACE_EXISTING,
-                StandardCopyOption.COPY_ATTRIBUTES);
+        Path pages = Programs.compileForAll(lab, "pages");
         String script = """
                 cat >inner.sh <<'END'
                 input() { until [ -e $1 ]; do sleep 0.05; done; }
                 input go | PAGES 48 200 4000 2 &
                 (input go | PAGES 64 200 4000 &
                  exec PAGES 96 200 4000 < <(input go)) &
-                input leave | PAGES 16 1 4000 &
+                (input leave | PAGES 16 1 4000; touch left) &
                 sleep 1; touch ready; wait; while pgrep -x pages >/dev/null; do sleep 0.05; done
                 END
                 """.replace("PAGES", pages.toString());
-        NodeRuntime oldHome = new NodeRuntime(lab, "n1");
         try (ScriptJob job = new ScriptJob(lab, script + BWRAP + options + " bash inner.sh | sort | uniq -c")) {
-            oldHome.setFaultPoint(JobFaultPoint.JOB_FROZEN.name(), "hold");
+            limitBandwidth(40);
             CompletableFuture<Lab.CommandResult> move = CompletableFuture.supplyAsync(
                     () -> job.migrate("n2"), task -> Thread.ofVirtual().start(task));
             Waits.until(
@@ -109,14 +99,19 @@ class ConfinedJobsTest {
                     ScriptJob.TIMEOUT,
                     () -> !KernelFeatures.has(KernelFeature.WRITE_TRACKING) || hasLargeAgent("n2"));
             Files.writeString(job.file("leave"), "");
-            Waits.until("the move is held", ScriptJob.TIMEOUT, () -> Files.exists(oldHome.heldFile()));
-            Files.delete(oldHome.heldFile());
+            Waits.until("the program ends", ScriptJob.TIMEOUT, () -> Files.exists(job.file("left")));
+            assertFalse(move.isDone(), "the program has ended only after the move");
+            limitBandwidth(0);
             move.join().requireSuccess();
             job.moveTo("n3");
 
             assertEquals(0, job.finish().status(), () -> job.text("out"));
             assertEquals("4 all pages are right", job.text("out"));
         }
+    }
+
+    private void limitBandwidth(int megabytesPerSecond) {
+        lab.fulcrum("n1", "policy", "megabytesPerSecond=" + megabytesPerSecond).requireSuccess();
     }
 
     private boolean hasLargeAgent(String node) {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
-import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
@@ -96,8 +95,10 @@ class PartFaultsTest {
         try (PartsJob job =
                 new PartsJob(lab, "n4", "--nodes n1,n2,n3", PartsJob.STREAM.replace(" cat ", " ssh n3 cat "))) {
             job.awaitFile("ready");
-            CompletableFuture<Lab.CommandResult> thirdMove = holdMove(job, "n3", third, JobFaultPoint.JOB_SENT);
-            CompletableFuture<Lab.CommandResult> secondMove = holdMove(job, "n2", second, JobFaultPoint.JOB_LEFT);
+            CompletableFuture<Lab.CommandResult> thirdMove =
+                    third.holdAt(JobFaultPoint.JOB_SENT, () -> job.startMove("n3", "n4"));
+            CompletableFuture<Lab.CommandResult> secondMove =
+                    second.holdAt(JobFaultPoint.JOB_LEFT, () -> job.startMove("n2", "n4"));
             Files.delete(third.heldFile());
             thirdMove.join().requireSuccess();
             Files.delete(second.heldFile());
@@ -107,21 +108,12 @@ class PartFaultsTest {
         }
     }
 
-    private static CompletableFuture<Lab.CommandResult> holdMove(
-            PartsJob job, String part, NodeRuntime home, JobFaultPoint point) {
-        home.setFaultPoint(point.name(), "hold");
-        CompletableFuture<Lab.CommandResult> move = job.startMove(part, "n4");
-        Waits.until("the move is held at " + point, PartsJob.TIMEOUT, () -> Files.exists(home.heldFile()));
-        return move;
-    }
-
     @Test
     void administratorResumesAPartWhoseNewHomeIsOff() throws IOException {
         NodeRuntime runtime = new NodeRuntime(lab, "n2");
         try (PartsJob job = startStream()) {
-            runtime.setFaultPoint(JobFaultPoint.JOB_HANDED_OVER.name(), "hold");
-            CompletableFuture<Lab.CommandResult> unusedMove = job.startMove("n2", "n3");
-            Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
+            CompletableFuture<Lab.CommandResult> unusedMove =
+                    runtime.holdAt(JobFaultPoint.JOB_HANDED_OVER, () -> job.startMove("n2", "n3"));
             lab.off("n3");
             Files.delete(runtime.heldFile());
             job.awaitState("in-doubt");
@@ -168,9 +160,8 @@ class PartFaultsTest {
     void cancelOfTheJobReachesTheMoveOfItsSecondPart() throws IOException {
         NodeRuntime runtime = new NodeRuntime(lab, "n2");
         try (PartsJob job = startStream()) {
-            runtime.setFaultPoint(JobFaultPoint.JOB_FROZEN.name(), "hold");
-            CompletableFuture<Lab.CommandResult> move = job.startMove("n2", "n3");
-            Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
+            CompletableFuture<Lab.CommandResult> move =
+                    runtime.holdAt(JobFaultPoint.JOB_FROZEN, () -> job.startMove("n2", "n3"));
             Lab.CommandResult cancel = job.order("cancel", job.id());
             Files.delete(runtime.heldFile());
 

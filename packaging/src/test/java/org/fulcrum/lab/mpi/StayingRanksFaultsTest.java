@@ -52,10 +52,7 @@ class StayingRanksFaultsTest {
     /** Starts the move of a job from n1 to n2, and returns when the move waits at a fault point of n1. */
     private static CompletableFuture<Lab.CommandResult> holdMove(
             RankJob rank, NodeRuntime oldHome, JobFaultPoint point) {
-        oldHome.setFaultPoint(point.name(), "hold");
-        CompletableFuture<Lab.CommandResult> move = rank.job().startMove("", "n2");
-        Waits.until("the move is held", PartsJob.TIMEOUT, () -> Files.exists(oldHome.heldFile()));
-        return move;
+        return oldHome.holdAt(point, () -> rank.job().startMove("", "n2"));
     }
 
     @EachJobFaultPoint

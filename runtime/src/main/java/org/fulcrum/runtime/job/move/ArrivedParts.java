@@ -5,7 +5,6 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_TMPFILE;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,18 +112,10 @@ final class ArrivedParts implements AutoCloseable {
         for (int number = 0; number < build.stagedScratch().size(); number++) {
             String path = build.stagedScratch().get(number);
             ScratchCopy copy = scratch.get(number);
-            String directory = context.home().scratchDirectories().stream()
-                    .filter(root -> FileCalls.isIn(path, root))
-                    .max(Comparator.comparingInt(String::length))
-                    .orElse(null);
-            if (directory != null) {
-                byPath.put(
-                        path,
-                        new ArrivedFile(
-                                copy.creator,
-                                copy.fd,
-                                NewFamily.privateDirectory(directory, moveId) + path.substring(directory.length())));
-            }
+            FileCalls.innermostOf(context.home().scratchDirectories(), path)
+                    .map(directory ->
+                            NewFamily.privateDirectory(directory, moveId) + path.substring(directory.length()))
+                    .ifPresent(hidden -> byPath.put(path, new ArrivedFile(copy.creator, copy.fd, hidden)));
         }
 
         Map<Integer, Integer> byIndex = new HashMap<>();

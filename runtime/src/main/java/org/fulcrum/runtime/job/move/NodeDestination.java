@@ -119,7 +119,7 @@ public final class NodeDestination implements JobDestination {
         return new HeadStart(
                 early.map(EarlyFamily::stagedPids).orElse(Set.of()),
                 isStaged ? precopy::selectorOf : HeadStart.NONE.selectors(),
-                precopy.shared().indexesIn(frozen),
+                precopy.shared().findIn(frozen),
                 precopy.scratch().findIn(frozen));
     }
 
@@ -130,11 +130,9 @@ public final class NodeDestination implements JobDestination {
 
     @Override
     public void receive(FrozenJob job, List<Relay> relays, LongConsumer progress) throws IOException {
-        precopy.shared().complete(job.examination());
+
         link.send(new JobMessage.Build(
-                isStaged,
-                precopy.shared().indexesIn(job.examination()),
-                precopy.scratch().complete()));
+                isStaged, precopy.shared().complete(), precopy.scratch().complete()));
         job.writeTo(new ImageConnections(link, Objects.requireNonNull(pages).socket()), relays, progress);
     }
 

@@ -112,9 +112,7 @@ final class ScratchCopies implements AutoCloseable {
     /** Opens the large scratch files of a running job, and lets the new home create their copies. */
     List<SharedMemory> open(Examination found, UserAgent agent) throws IOException {
         for (ScratchEntry entry : SharedMemory.isSupported() ? largeEntries(found) : List.<ScratchEntry>of()) {
-            String directory = found.inventory().scope().scratchDirectories().stream()
-                    .filter(root -> FileCalls.isIn(entry.path(), root))
-                    .max(Comparator.comparingInt(String::length))
+            String directory = FileCalls.innermostOf(found.inventory().scope().scratchDirectories(), entry.path())
                     .orElseThrow();
             try (DescriptorPool pool = new DescriptorPool()) {
                 int fd = pool.add(agent.tryRead(entry.path(), O_NONBLOCK));

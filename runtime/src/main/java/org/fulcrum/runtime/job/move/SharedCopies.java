@@ -19,6 +19,7 @@ final class SharedCopies implements AutoCloseable {
 
     private final JobLink link;
     private final List<Copy> copies = new ArrayList<>();
+    private List<Integer> indexes = List.of();
 
     /** The open descriptor keeps the kernel from giving the file's key to another file. */
     private record Copy(String key, long bytes, SharedMemory memory) {}
@@ -68,9 +69,11 @@ final class SharedCopies implements AutoCloseable {
         }
     }
 
-    /** Returns for each copy its index among the files of the frozen job; -1 if the job no longer has the file. */
-    List<Integer> indexesIn(Examination frozen) {
-        return copies.stream()
+    /**
+     * Finds the files in the frozen job. Returns for each copy its index there; -1 if the job no longer has the file.
+     */
+    List<Integer> findIn(Examination frozen) {
+        indexes = copies.stream()
                 .map(copy -> frozen.inventory().files().stream()
                         .filter(file -> file.status().key().equals(copy.key())
                                 && frozen.files().get(file.index()) instanceof JobFile.Memory)
@@ -78,16 +81,17 @@ final class SharedCopies implements AutoCloseable {
                         .findFirst()
                         .orElse(-1))
                 .toList();
+        return indexes;
     }
 
-    /** Sends the last changes of the files that the frozen job still has. */
-    void complete(Examination frozen) throws IOException {
-        List<Integer> indexes = indexesIn(frozen);
+    /** Sends the last changes of the files that {@link #findIn} has found, and returns its result again. */
+    List<Integer> complete() throws IOException {
         for (int i = 0; i < copies.size(); i++) {
             if (indexes.get(i) >= 0) {
                 copies.get(i).memory().complete();
             }
         }
+        return indexes;
     }
 
     /** Returns the size of the files at the start of the rounds. */

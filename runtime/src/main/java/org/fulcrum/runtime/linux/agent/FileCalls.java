@@ -17,6 +17,8 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Errno;
@@ -58,6 +60,13 @@ public final class FileCalls {
     /** Returns whether a path is a directory, or is below it. */
     public static boolean isIn(String path, String directory) {
         return path.equals(directory) || path.startsWith(directory + "/");
+    }
+
+    /** Returns the innermost of some directories that contains a path. */
+    public static Optional<String> innermostOf(Collection<String> directories, String path) {
+        return directories.stream()
+                .filter(directory -> isIn(path, directory))
+                .max(Comparator.comparingInt(String::length));
     }
 
     /** Returns whether a link in /proc/PID/fd or /proc/PID/map_files stands for a file that is open for writing. */

@@ -63,9 +63,7 @@ public final class PageTransferRunner {
         try {
             for (long done = 0; done < pages.bytes(); done += PageTransfer.LIMITED_BYTES) {
                 long bytes = Math.min(PageTransfer.LIMITED_BYTES, pages.bytes() - done);
-                if (Bandwidth.OF_NODE.isLimited()) {
-                    Bandwidth.OF_NODE.await(bytes);
-                }
+                Bandwidth.OF_NODE.await(bytes);
                 socket.write(packed.at(done), bytes);
             }
         } finally {
