@@ -19,7 +19,8 @@ repository=${here%/*/*}
 readonly here repository
 readonly labs=/var/lib/fulcrum-lab
 readonly logs=/var/log/fulcrum-lab # logs of labs that did not start
-readonly max_nodes=64
+readonly max_nodes=128
+readonly small_lab_nodes=16      # a larger lab saves processor time and entries of the ARP table
 readonly console_host=250        # last number of the address of consoles
 readonly namespace_seconds=60    # timeout for a node's namespaces and mounts
 readonly stall_seconds=60        # after this time without progress, a node does not join any more
@@ -136,7 +137,7 @@ up() {
     nodes=0
     for number in "${sites[@]#*:}"; do nodes=$((nodes + number)); done
   fi
-  [[ $nodes =~ ^[1-9][0-9]?$ ]] && [ "$nodes" -le "$max_nodes" ] || die 2 "--nodes takes 1 to $max_nodes"
+  [[ $nodes =~ ^[1-9][0-9]{0,2}$ ]] && [ "$nodes" -le "$max_nodes" ] || die 2 "--nodes takes 1 to $max_nodes"
   if [ "${#configs[@]}" -gt 0 ] && printf '%s\n' "${configs[@]}" | grep -qvE '^n[0-9]+: *[a-z.]+='; then
     die 2 "--config takes 'NODE: KEY=VALUE'"
   fi
@@ -198,7 +199,7 @@ make_console_network() {
   detach --net -- sleep infinity
   remember "$state/desk" $!
   until_deadline "$namespace_seconds" has_own_net "$!" || die 1 'the network for consoles did not start'
-  connect_to_bridge "$!" desk "$(address "$console_host")"
+  connect_to_bridge "$!" desk "$console_host"
 }
 
 enter() { # NODE CMD…

@@ -20,12 +20,29 @@ in_net() { # PID CMD…
   nsenter --target "$pid" --net -- "$@"
 }
 
-# Connects the network of a process with the bridge, and sets the address of the process.
-connect_to_bridge() { # PID NAME ADDRESS
+# Connects the network of a process with the bridge, and sets the addresses of the process. A node keeps its hardware
+# address when it boots again, because the other nodes have that address in their caches.
+connect_to_bridge() { # PID NAME NUMBER
   in_net "$(recall "$state/bridge")" sh -ec "
-    ip link add 'to-$2' type veth peer name eth0 netns $1
+    ip link add 'to-$2' type veth peer name eth0 address $(hardware_address "$3") netns $1
     ip link set 'to-$2' master br0 up"
-  in_net "$1" sh -ec "ip addr add $3/24 dev eth0; ip link set eth0 up; ip link set lo up"
+  in_net "$1" sh -ec "ip addr add $(address "$3")/24 dev eth0; ip link set eth0 up; ip link set lo up"
+  if is_large; then neighbours | in_net "$1" ip -batch -; fi
+}
+
+hardware_address() { # NUMBER
+  printf '02:00:00:00:00:%02x\n' "$1"
+}
+
+# All networks of a machine share one ARP table, which has room for 1,024 entries. Permanent entries do not count.
+neighbours() {
+  local prefix node
+  prefix=$(address '')
+  for node in $(node_names) "n$console_host"; do
+    if is_machine "$node" || [[ " ${machines[*]} " == *" $node "* ]]; then continue; fi
+    printf 'neigh replace %s dev eth0 nud permanent lladdr ' "$prefix${node#n}"
+    hardware_address "${node#n}"
+  done
 }
 
 address() { # NUMBER

@@ -5,6 +5,8 @@ node_names() {
   sed -n '1,$p' "$state/nodes" 2>/dev/null || true
 }
 
+is_large() { [ "$(node_names | wc -l)" -gt "$small_lab_nodes" ]; }
+
 init_of() { # NODE
   recall "$state/$1/init"
 }
@@ -172,7 +174,7 @@ boot_node() { # NODE NUMBER
   stat -L -c %i "/proc/$(init_of "$node")/ns/pid" >"$state/$node/pid-namespace"
   if has_limits; then enter_groups "$node" "$(init_of "$node")"; fi
   if is_debian; then enter_systemd_group "$node" "$(init_of "$node")"; fi
-  connect_to_bridge "$(init_of "$node")" "$node" "$(address "$number")"
+  connect_to_bridge "$(init_of "$node")" "$node" "$number"
 }
 
 child_of() { # PID

@@ -16,7 +16,6 @@ switch_off() { # NODE
   local node=${1:-} init
   require_switchable "$@"
   if init=$(init_of "$node"); then
-    in_net "$init" ip -brief link show eth0 | awk '{ print $3 }' >"$state/$node/hardware-address" || true
     in_net "$(recall "$state/bridge")" ip link set "to-$node" down || true
     kill -9 "$init"
     until_deadline "$end_seconds" has_no_init "$node" || die 1 "the processes of $node do not end"
@@ -30,15 +29,18 @@ switch_off() { # NODE
 # Reads the whole list first. In a pipe, grep would end at its match, and the writer would then fail.
 sees() { grep -qxF "$2" <<<"$(seen_by "$1" 2>/dev/null)"; } # NODE OTHER
 
-# True if a node and all running nodes of its site have data from each other. Other sites may never receive data from
-# the node: gateways report only open nodes, and only to attached sites.
+# True if a node has data from all running nodes of its site, and these have data from the node. In a large lab, only
+# the first of them are asked. Other sites may never receive data from the node: gateways report only open nodes, and
+# only to attached sites.
 has_rejoined() { # NODE
-  local other
+  local other seen asked=0
   if runtime_exit "$1" >/dev/null; then die 1 "the runtime of $1 has ended; see $state/$1/runtime.log"; fi
-  has_started "$1" || return 1
+  has_started "$1" && seen=$(seen_by "$1" 2>/dev/null) || return 1
   for other in $(node_names); do
+    if grep -qxF "$other" <<<"$seen" && [ "$asked" -ge "$small_lab_nodes" ]; then continue; fi
     [ "$(runtime_state "$other")" = running ] && [ "$(site_of "$other")" = "$(site_of "$1")" ] || continue
-    sees "$1" "$other" && sees "$other" "$1" || return 1
+    grep -qxF "$other" <<<"$seen" && sees "$other" "$1" || return 1
+    asked=$((asked + 1))
   done
 }
 
@@ -52,10 +54,6 @@ switch_on() { # NODE [--no-wait]
   rm -f "$state/$node"/{ready,runtime.exit}
   mv "$state/$node/off" "$state/$node/booting"
   boot_node "$node" "${node#n}"
-  # The other nodes still have the old hardware address in their caches.
-  if [ -s "$state/$node/hardware-address" ]; then
-    in_net "$(init_of "$node")" ip link set eth0 address "$(cat "$state/$node/hardware-address")"
-  fi
   start_runtime "$node"
   if starts_runtimes && [ -n "$waits" ]; then
     until_deadline "$rejoin_seconds" has_rejoined "$node" || die 1 "$node has not joined after $rejoin_seconds s"

@@ -23,7 +23,17 @@ start_runtimes() {
   for node in "${first[@]}"; do
     until_deadline "$namespace_seconds" has_started "$node" || true # await_joined reports the cause
   done
-  for node in "${others[@]}"; do start_runtime "$node"; done
+  local -a starting=()
+  for node in "${others[@]}"; do
+    start_runtime "$node"
+    starting+=("$node")
+    # Many starts at once would take the processors from the running nodes, which would then lose each other.
+    if is_large && [ "${#starting[@]}" -ge "$(nproc)" ]; then
+      until_deadline "$namespace_seconds" has_started "${starting[0]}" || true
+      starting=("${starting[@]:1}")
+      [ $((${node#n} % 10)) -ne 0 ] || say "starting $node … $SECONDS s"
+    fi
+  done
 }
 
 runtime_exit() { # NODE; prints the exit status of its runtime, if the runtime has ended

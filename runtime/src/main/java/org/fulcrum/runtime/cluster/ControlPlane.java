@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.cluster;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -48,6 +49,7 @@ public final class ControlPlane implements AutoCloseable {
     private static final int MAX_REPORT_REQUESTS_PER_SECOND = 64;
 
     private final String self;
+    private final boolean hasRelay;
 
     private final GossipListener listener;
     private final RateLimit duplicateNameLogLimit = new RateLimit(1, 60_000);
@@ -67,8 +69,8 @@ public final class ControlPlane implements AutoCloseable {
         this.self = settings.name();
 
         this.listener = listener;
-        this.directory =
-                new MemberDirectory(settings.cluster(), settings.relay().isPresent());
+        this.hasRelay = settings.relay().isPresent();
+        this.directory = new MemberDirectory(settings.cluster(), hasRelay);
         this.newsFilter = new NewsFilter(settings.cluster(), directory, attached);
         this.requests = new NodeRequests(self, settings.credentials(), directory, access, opener);
     }
@@ -165,7 +167,8 @@ public final class ControlPlane implements AutoCloseable {
         if (newsFilter.acceptsReportRequest(requester) && reportRequestLimit.allows(System.nanoTime() / 1_000_000)) {
             Thread.ofVirtual()
                     .name("reporting")
-                    .start(() -> listener.ownReport().ifPresent(report -> send(List.of(requester), report)));
+                    .start(() ->
+                            listener.ownReport().ifPresent(report -> sendWithAutomation(List.of(requester), report)));
         }
     }
 
@@ -217,7 +220,24 @@ public final class ControlPlane implements AutoCloseable {
         if (urgent || others.size() <= FAN_OUT) {
             receivers.addAll(others);
         }
-        send(receivers.stream().limit(FAN_OUT).toList(), report);
+        sendWithAutomation(receivers.stream().limit(FAN_OUT).toList(), report);
+    }
+
+    /** Sends a report to all members of a {@linkplain #isSmallSite small site}, without the level of automation. */
+    public void sendOnlyReport(NodeReport report) {
+        send(group.join().others(FAN_OUT), report);
+    }
+
+    /** Returns whether each report reaches all members, and there is no other site. */
+    public boolean isSmallSite() {
+        return !hasRelay && groupSize() <= FAN_OUT + 1;
+    }
+
+    private void sendWithAutomation(List<Address> members, ControlMessage.StatusMessage status) {
+        send(members, status);
+        if (status instanceof NodeReport report && !report.observer()) {
+            send(members, new ControlMessage.AutomationNews(self, report.incarnation(), listener.ownAutomation()));
+        }
     }
 
     /** Sends news. Viewers and other sites receive reports, too, so reports lose the arguments of programs. */
@@ -233,13 +253,6 @@ public final class ControlPlane implements AutoCloseable {
                                     ? ReportBudget.fit(readableBy(members, report))
                                             .withCommands(ProcessCommand::withoutArguments)
                                     : message);
-            if (message instanceof NodeReport report && !report.observer()) {
-                group.join()
-                        .sendTo(
-                                members,
-                                new ControlMessage.AutomationNews(
-                                        self, report.incarnation(), listener.ownAutomation()));
-            }
         } catch (WireException notSent) {
             LOG.warn(
                     LogEvent.NETWORK_ERROR,
@@ -337,6 +350,14 @@ public final class ControlPlane implements AutoCloseable {
     /** Returns whether a member is in the group's view. This member always is. */
     public boolean isInView(String member) {
         return member.equals(self) || directory.isInView(member);
+    }
+
+    /** Returns whether a member has sent anything directly to this member within a time. */
+    public boolean hasHeardWithin(String member, Duration time) {
+        return directory
+                .address(member)
+                .filter(address -> group.join().hasHeardWithin(address, time))
+                .isPresent();
     }
 
     /** Returns the release of a member; empty for other consoles and for unknown members. */

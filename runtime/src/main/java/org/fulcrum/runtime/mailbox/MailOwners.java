@@ -79,6 +79,10 @@ public final class MailOwners {
         return Optional.ofNullable(byKey.get(key)).map(Address::fileName).orElse(key.home() + ":" + key.pid() + ":*");
     }
 
+    boolean hasOwnerAtHome() {
+        return !atHome.isEmpty();
+    }
+
     boolean isOfMovedJob(Address address) {
         return byKey.containsValue(address);
     }

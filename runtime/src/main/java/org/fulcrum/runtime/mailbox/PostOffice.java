@@ -36,6 +36,9 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
     /** Max interval between two searches for new mailboxes, in milliseconds. New files are normally reported sooner. */
     private static final long POLL_INTERVAL_MILLIS = 1_000;
 
+    /** The same interval while this node has no mailbox. */
+    private static final long EMPTY_POLL_INTERVAL_MILLIS = 5_000;
+
     /** Max interval between two searches while an owner is still creating its mailbox, in milliseconds. */
     private static final long INCOMPLETE_POLL_INTERVAL_MILLIS = 2;
 
@@ -90,7 +93,7 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 WatchKey key = watch.poll(
-                        findNew() ? POLL_INTERVAL_MILLIS : INCOMPLETE_POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+                        findNew() ? pollIntervalMillis() : INCOMPLETE_POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
                 if (key != null) {
                     key.pollEvents();
                     key.reset();
@@ -99,6 +102,13 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         } catch (InterruptedException | ClosedWatchServiceException closing) {
             LOG.debug("stopped the search for mailboxes");
         }
+    }
+
+    /** Only a poll finds the mailbox of an owner that has ended. */
+    private synchronized long pollIntervalMillis() {
+        return open.isEmpty() && !mailboxes.owners().hasOwnerAtHome()
+                ? EMPTY_POLL_INTERVAL_MILLIS
+                : POLL_INTERVAL_MILLIS;
     }
 
     /** Opens new mailboxes and closes removed mailboxes. Returns false if a file is not a complete mailbox yet. */

@@ -2,9 +2,11 @@ package org.fulcrum.runtime.scheduling;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.KnownNode;
+import org.fulcrum.runtime.core.balance.MoveLimits;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 
@@ -38,5 +40,16 @@ public record BalanceInputs(
         return NodeViews.reportOf(self, members)
                 .orElseThrow(() -> new OperatorException(
                         "starting", "node " + self + " is still starting; try again in a second"));
+    }
+
+    /**
+     * Returns the timing of an automatic move. Rounds need a further stop of the process, and double the cost of a
+     * small move. So memory that fits into a quarter of the wanted pause travels in the pause.
+     */
+    MoveTiming timingFor(long bytes, String to) {
+        MoveLimits limits = parameters.get().limits();
+        return bytes / limits.limited(estimates.throughputTo(to)) <= limits.pauseMillis() / 4e3
+                ? MoveTiming.AT_ONCE
+                : MoveTiming.DEFAULT;
     }
 }

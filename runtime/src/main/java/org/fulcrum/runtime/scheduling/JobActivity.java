@@ -2,6 +2,7 @@ package org.fulcrum.runtime.scheduling;
 
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import org.fulcrum.runtime.core.balance.NodeView;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcStat;
 
@@ -16,7 +17,9 @@ final class JobActivity {
     private double ticks;
     private double lastingTicks;
     private double calls;
-    private double demand;
+    private long previousMillis;
+    private double millis;
+    private double runnable;
 
     /** The counters of one process. They include those of its ended children. */
     record Sample(ProcStat stat, long calls) {
@@ -26,12 +29,13 @@ final class JobActivity {
     }
 
     /** Adds the present counters of the job's processes, by pid. */
-    void update(Map<Integer, Sample> current) {
-        long runnable = current.values().stream()
+    void update(Map<Integer, Sample> current, long nowMillis) {
+        long runnableNow = current.values().stream()
                 .filter(sample -> sample.stat().isRunnable())
                 .count();
-        demand = previous.isEmpty() ? runnable : mean(demand, runnable);
+        runnable = previous.isEmpty() ? runnableNow : mean(runnable, runnableNow);
         if (!previous.isEmpty()) {
+            millis = mean(millis, nowMillis - previousMillis);
             ticks = mean(ticks, sum(current, Sample::ticks) - sum(previous, Sample::ticks));
             calls = mean(calls, sum(current, Sample::calls) - sum(previous, Sample::calls));
             // A process counts as lasting when it has used a second.
@@ -49,6 +53,7 @@ final class JobActivity {
                             .sum());
         }
         previous = current;
+        previousMillis = nowMillis;
     }
 
     private static long sum(Map<Integer, Sample> samples, ToLongFunction<Sample> part) {
@@ -69,8 +74,14 @@ final class JobActivity {
         return calls > MANY_CALLS * Math.max(1, ticks) / ProcFs.TICKS_PER_SECOND;
     }
 
-    double demand() {
-        return demand;
+    double runnable() {
+        return runnable;
+    }
+
+    /** Returns the job's part of its node's load. So a job that is alone on its node gains nothing elsewhere. */
+    double demandOn(NodeView node) {
+        double usedCores = ticks / ProcFs.TICKS_PER_SECOND / Math.max(1, millis) * 1e3;
+        return usedCores * Math.max(1, node.loadPerCore());
     }
 
     /** Returns the processor time on this node. */

@@ -1,28 +1,27 @@
 package org.fulcrum.runtime.scheduling;
 
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Residency;
-import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Balance;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.JobAutomation;
 import org.fulcrum.runtime.core.balance.KnownNode;
+import org.fulcrum.runtime.core.balance.NodeView;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.Situation;
@@ -39,20 +38,20 @@ import org.slf4j.LoggerFactory;
 public final class JobSteering {
     private static final Logger LOG = LoggerFactory.getLogger(JobSteering.class);
     private static final long MIN_INTERVAL_MILLIS = 800;
-    /** Min time between two rounds, as a multiple of the time that the measurements take. */
-    private static final long SLEEP_PER_WORK = 10;
+    /** Min time between two rounds per measured process, so that a full node spends about 2 % of a core on them. */
+    private static final long MILLIS_PER_PROCESS = 5;
 
-    /** The same two limits if the node can only recommend moves. */
-    private static final long MIN_ADVICE_INTERVAL_MILLIS = 2_000;
-
-    private static final long SLEEP_PER_ADVICE = 100;
+    /** If the node can only recommend moves, rounds are this many times as rare. */
+    private static final long ADVICE_SLOWDOWN = 4;
 
     private final BalanceInputs inputs;
     private final Jobs jobs;
     private final LongSupplier clockMillis;
     private final AtomicBoolean running = new AtomicBoolean();
     private final Map<String, JobActivity> activities = new HashMap<>();
+
     private volatile long nextRoundMillis;
+
     private volatile Optional<Recommendation> recommendation = Optional.empty();
 
     /**
@@ -70,11 +69,8 @@ public final class JobSteering {
         /** Returns whether the release of a node can take the jobs of this node. */
         boolean canGoTo(String node);
 
-        /** Examines a job, and returns a warning that a move to a node may change its result. */
-        Optional<String> warning(String id, String node);
-
-        /** Moves a job, and waits for the result. */
-        MoveResult move(String id, String node, String reason) throws OperatorException;
+        /** Moves a job, and waits for the result. A warning that the move may change the job's result is a refusal. */
+        MoveResult move(String id, String node, String reason, MoveTiming timing) throws OperatorException;
     }
 
     /** Creates the steering of a node. */
@@ -128,42 +124,60 @@ public final class JobSteering {
     }
 
     private void runRound(NodeReport own, Parameters parameters) {
-        long startMillis = clockMillis.getAsLong();
         List<Candidate> candidates = jobs.candidates();
+        long intervalMillis = Math.max(
+                MIN_INTERVAL_MILLIS,
+                MILLIS_PER_PROCESS
+                        * candidates.stream()
+                                .mapToLong(job -> job.members().size())
+                                .sum());
+        nextRoundMillis = clockMillis.getAsLong()
+                + intervalMillis
+                        * (candidates.stream().anyMatch(job -> isAllowed(job, parameters)) ? 1 : ADVICE_SLOWDOWN);
         activities.keySet().retainAll(candidates.stream().map(Candidate::id).collect(Collectors.toSet()));
-        Map<ProcessView, Candidate> measured = new LinkedHashMap<>();
-        candidates.forEach(
-                job -> measure(job, own, isAllowed(job, parameters)).ifPresent(view -> measured.put(view, job)));
-        long workMillis = clockMillis.getAsLong() - startMillis;
-        nextRoundMillis = startMillis
-                + (candidates.stream().anyMatch(job -> isAllowed(job, parameters))
-                        ? Math.max(MIN_INTERVAL_MILLIS, SLEEP_PER_WORK * workMillis)
-                        : Math.max(MIN_ADVICE_INTERVAL_MILLIS, SLEEP_PER_ADVICE * workMillis));
+        Map<Boolean, List<MeasuredJob>> byPermission = candidates.stream()
+                .map(job -> measure(job, own))
+                .filter(job -> job.isMovable()
+                        && job.needsItsHome()
+                        && inputs.estimates().stayReason(job.job().id()).isEmpty())
+                .collect(Collectors.partitioningBy(job -> isAllowed(job.job(), parameters)));
+        List<MeasuredJob> allowed = byPermission.getOrDefault(true, List.of());
+        NodeView here = NodeViews.nodeView(own);
+        allowed.forEach(job -> keepProcessesTogether(job, here));
         if (own.homes().stream()
                 .anyMatch(home ->
                         home.residency() != Residency.AT_HOME && home.node().equals(inputs.self()))) {
             return; // the load still includes a process that leaves
         }
-        Optional<Choice> allowed = choose(own, parameters, measured, job -> isAllowed(job, parameters));
-        recommendation = allowed.isPresent()
+        Optional<Choice> move = choose(here, parameters, allowed);
+        recommendation = move.isPresent()
                 ? Optional.empty()
-                : choose(own, parameters, measured, job -> !isAllowed(job, parameters))
+                : choose(here, parameters, byPermission.getOrDefault(false, List.of()))
                         .map(choice -> recommend(choice, parameters));
-        allowed.ifPresent(choice -> carryOut(choice.decision, choice.view));
+        move.ifPresent(choice -> carryOut(choice.decision, choice.view));
+    }
+
+    /** A job that needs more than one node gains only if its processes spread. */
+    private void keepProcessesTogether(MeasuredJob job, NodeView here) {
+        if (job.activity().callsOften() && job.activity().runnable() <= Math.ceil(here.cores())) {
+            job.managed()
+                    .forEach(home -> inputs.estimates()
+                            .addShortStayReason(
+                                    inputs.self() + ":" + home.pid(),
+                                    "its job reads and writes much, and moves as a whole",
+                                    Steering.AVERAGE_MILLIS));
+        }
     }
 
     private static boolean isAllowed(Candidate job, Parameters parameters) {
         return parameters.automation().movesProcesses() && parameters.jobMoves().allows(job.hasBestHome);
     }
 
-    private Optional<Choice> choose(
-            NodeReport own, Parameters parameters, Map<ProcessView, Candidate> measured, Predicate<Candidate> isMeant) {
-        List<ProcessView> views = measured.entrySet().stream()
-                .filter(job -> isMeant.test(job.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+    private Optional<Choice> choose(NodeView here, Parameters parameters, List<MeasuredJob> movable) {
+        List<ProcessView> views = movable.stream().map(job -> job.viewOn(here)).toList();
+        List<String> ids = views.stream().map(ProcessView::id).toList();
         Situation situation = new Situation(
-                NodeViews.nodeView(own),
+                here,
                 views,
                 otherNodes(),
                 0,
@@ -172,10 +186,10 @@ public final class JobSteering {
         return Balance.decide(situation, parameters).stream()
                 .filter(decision -> JobAutomation.pays(decision, parameters))
                 .findFirst()
-                .flatMap(decision -> measured.entrySet().stream()
-                        .filter(job -> job.getKey().id().equals(decision.process()))
-                        .findFirst()
-                        .map(job -> new Choice(decision, job.getKey(), job.getValue())));
+                .map(decision -> new Choice(
+                        decision,
+                        views.get(ids.indexOf(decision.process())),
+                        movable.get(ids.indexOf(decision.process())).job()));
     }
 
     private Recommendation recommend(Choice choice, Parameters parameters) {
@@ -197,63 +211,22 @@ public final class JobSteering {
                         .toList());
     }
 
-    /** Returns the job as one process; empty if its processes must move one by one, or not at all. */
-    private Optional<ProcessView> measure(Candidate job, NodeReport own, boolean mayMove) {
+    private MeasuredJob measure(Candidate job, NodeReport own) {
         Map<Integer, JobActivity.Sample> samples = new HashMap<>();
         job.members()
                 .forEach(pid -> ProcStat.of(pid)
                         .ifPresent(stat -> samples.put(pid, new JobActivity.Sample(stat, ProcFs.readsAndWrites(pid)))));
         JobActivity activity = activities.computeIfAbsent(job.id(), _ -> new JobActivity());
-        activity.update(samples);
-        List<HomeReport> managed = own.homes().stream()
-                .filter(home -> job.members().contains(home.pid()))
-                .toList();
-        if (!activity.forks() && !activity.callsOften()
-                || inputs.estimates().stayReason(job.id()).isPresent()
-                || managed.stream()
-                        .anyMatch(home -> home.residency() != Residency.AT_HOME
-                                || !home.terms().automatic())) {
-            return Optional.empty();
-        }
-        // A job that needs more than one node gains only if its processes spread.
-        if (mayMove
-                && activity.callsOften()
-                && activity.demand() <= Math.ceil(own.reading().cpuCount())) {
-            managed.forEach(home -> inputs.estimates()
-                    .addShortStayReason(
-                            inputs.self() + ":" + home.pid(),
-                            "its job reads and writes much, and moves as a whole",
-                            Steering.AVERAGE_MILLIS));
-        }
-        return managed.stream()
-                .filter(home -> home.pid() == job.firstPid())
-                .findFirst()
-                .map(first -> new ProcessView(
-                        job.id(),
-                        inputs.self(),
-                        inputs.site(),
-                        Integer.toString(first.uid()),
-                        NodeViews.processClass(first.terms()),
-                        activity.demand(),
-                        job.members().stream().mapToLong(ProcFs::privateBytes).sum(),
-                        0,
-                        activity.workedSeconds(),
-                        first.aliveMillis(),
-                        "",
-                        false));
+        activity.update(samples, clockMillis.getAsLong());
+        return new MeasuredJob(
+                job,
+                activity,
+                own.homes().stream()
+                        .filter(home -> job.members().contains(home.pid()))
+                        .toList());
     }
 
     private void carryOut(Decision decision, ProcessView job) {
-        Optional<String> warning = jobs.warning(job.id(), decision.to());
-        if (warning.isPresent()) {
-            LOG.info(
-                    LogEvent.MOVE_DECIDED,
-                    "job {} stays, because only a person may accept this: {}",
-                    job.id(),
-                    warning.get());
-            inputs.estimates().addStayReason(job.id(), warning.get());
-            return;
-        }
         String why = Steering.describe(decision);
         LOG.info(
                 LogEvent.MOVE_DECIDED,
@@ -265,7 +238,11 @@ public final class JobSteering {
         inputs.estimates().sending(decision.to(), job);
         boolean hasMoved = false;
         try {
-            hasMoved = jobs.move(job.id(), decision.to(), why).succeeded();
+            MoveResult result = jobs.move(job.id(), decision.to(), why, inputs.timingFor(job.bytes(), decision.to()));
+            hasMoved = result.succeeded();
+            if (result instanceof MoveResult.Refused) {
+                LOG.info(LogEvent.MOVE_DECIDED, "job {} stays: {}", job.id(), result.describe());
+            }
         } catch (OperatorException inDoubt) {
             LOG.debug("the move of job {} has not ended", job.id(), inDoubt);
         } finally {

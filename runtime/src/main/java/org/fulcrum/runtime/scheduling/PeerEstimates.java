@@ -77,6 +77,11 @@ public final class PeerEstimates {
         return NodeViews.knownNode(row, throughput.to(row.name()));
     }
 
+    /** Returns how fast memory travels to a node, in bytes per second. */
+    synchronized double throughputTo(String node) {
+        return throughput.to(node);
+    }
+
     /** Stores how fast a finished move from this node transferred memory. */
     synchronized void addMeasurement(MoveCost cost) {
         throughput.addMeasurement(cost);

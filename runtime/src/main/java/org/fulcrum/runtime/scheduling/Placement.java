@@ -57,8 +57,8 @@ public final class Placement implements AutoCloseable {
      */
     private static final long SLOW_POLL_INTERVAL_MILLIS = 100;
 
-    /** Time for which a loading program is not moved after it has used a processor, in milliseconds. */
-    private static final long LOADING_STAY_MILLIS = 1_000;
+    /** Time for which a child that will probably end soon is not moved, in milliseconds. */
+    private static final long ENDING_STAY_MILLIS = 1_000;
 
     /** Max number of nodes that may refuse one program. A refusal because of a change in load does not count. */
     private static final int MAX_TRIES = 3;
@@ -186,7 +186,7 @@ public final class Placement implements AutoCloseable {
             case LOADING -> {
                 inputs.estimates()
                         .addShortStayReason(
-                                program.key().toString(), "it is still loading its files", LOADING_STAY_MILLIS);
+                                program.key().toString(), "it is still loading its files", Steering.AVERAGE_MILLIS);
                 yield false;
             }
             case READY ->
@@ -207,7 +207,7 @@ public final class Placement implements AutoCloseable {
                     .addShortStayReason(
                             program.key().toString(),
                             "it will probably end soon, like its siblings",
-                            LOADING_STAY_MILLIS);
+                            ENDING_STAY_MILLIS);
         }
         return endsSoon;
     }
@@ -325,7 +325,11 @@ public final class Placement implements AutoCloseable {
         String why = "is placed when it starts: " + reason;
         LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}", program.key(), to, why);
         MoveOrder.Motive motive = new MoveOrder.Motive(MoveCause.PLACEMENT, why, pace, process.cpuDemand());
-        CompletableFuture<?> unusedEnd = sender.send(process, to, motive)
+        CompletableFuture<?> unusedEnd = sender.send(
+                        process,
+                        to,
+                        motive,
+                        inputs.timingFor(ProcFs.privateBytes(program.key().pid()), to))
                 .whenComplete((result, failed) -> moveEnded(program, process, to, result, failed));
     }
 

@@ -14,10 +14,6 @@ import org.fulcrum.runtime.core.balance.ProcessView;
  */
 public record ProcessSender(MoveOrders moves, PeerEstimates estimates) {
     /** Orders the move of a process to a node. The estimates are up to date when the returned future is complete. */
-    CompletableFuture<MoveResult> send(ProcessView process, String to, MoveOrder.Motive motive) {
-        return send(process, to, motive, MoveTiming.DEFAULT);
-    }
-
     CompletableFuture<MoveResult> send(ProcessView process, String to, MoveOrder.Motive motive, MoveTiming timing) {
         estimates.sending(to, process);
         return moves.move(

@@ -181,7 +181,8 @@ public final class Steering {
         leaving.put(decision.process(), process);
         MoveOrder.Motive motive =
                 new MoveOrder.Motive(cause, why, cause.isForSpeed() ? decision.paceThere() : 0, process.cpuDemand());
-        CompletableFuture<?> unusedEnd = sender.send(process, decision.to(), motive)
+        CompletableFuture<?> unusedEnd = sender.send(
+                        process, decision.to(), motive, inputs.timingFor(process.bytes(), decision.to()))
                 .whenComplete((result, failed) -> moveEnded(decision, result, failed));
     }
 

@@ -20,7 +20,7 @@ final class Throughput {
      * Min memory of a move whose throughput is measured, in bytes. In smaller moves, the transfer takes only a small
      * part of the time.
      */
-    static final long MIN_BYTES = 16L << 20;
+    static final long MIN_BYTES = 32L << 20;
 
     /**
      * Min part of a measured move in which the process is frozen. On a crowded node, each step of a move is slow, also

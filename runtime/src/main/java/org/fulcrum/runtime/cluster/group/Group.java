@@ -2,6 +2,7 @@ package org.fulcrum.runtime.cluster.group;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -220,6 +221,12 @@ public final class Group implements AutoCloseable {
         others.remove(channel.getAddress());
         Collections.shuffle(others);
         return List.copyOf(others.subList(0, Math.min(maxMembers, others.size())));
+    }
+
+    /** Returns whether a member has sent anything to this member within a time. Each member does so every 2 s. */
+    public boolean hasHeardWithin(Address member, Duration time) {
+        GroupContacts contacts = channel.getProtocolStack().findProtocol(GroupContacts.class);
+        return contacts.hasHeardWithin(member, time);
     }
 
     /** Returns this member's address in the group. */

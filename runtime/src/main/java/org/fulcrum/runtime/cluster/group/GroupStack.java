@@ -12,6 +12,7 @@ import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.relay.RELAY3;
 import org.jgroups.protocols.relay.SiteUUID;
 import org.jgroups.protocols.relay.config.RelayConfig;
+import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
 
 /**
@@ -63,9 +64,7 @@ final class GroupStack {
         }
         RELAY3 relay = relay(settings);
         // RELAY3 must be below UNICAST3, which makes messages between sites reliable.
-        relay.setProtocolStack(channel.getProtocolStack());
-        channel.getProtocolStack().insertProtocol(relay, ProtocolStack.Position.ABOVE, NAKACK2.class);
-        relay.init();
+        insertAbove(channel, NAKACK2.class, relay);
         return channel;
     }
 
@@ -92,11 +91,16 @@ final class GroupStack {
         Optional<GroupTls> tls =
                 settings.credentials().enabled() ? Optional.of(GroupTls.install(channel, settings)) : Optional.empty();
         channel.getProtocolStack().getTransport().setSocketFactory(new GroupSockets(tls));
-        GroupMerge merge = new GroupMerge();
-        merge.setProtocolStack(channel.getProtocolStack());
-        channel.getProtocolStack().insertProtocol(merge, ProtocolStack.Position.ABOVE, TCPPING.class);
-        merge.init();
+        insertAbove(channel, TCPPING.class, new GroupMerge());
+        insertAbove(channel, GroupMerge.class, new GroupContacts());
         return channel;
+    }
+
+    private static void insertAbove(JChannel channel, Class<? extends Protocol> lower, Protocol added)
+            throws Exception {
+        added.setProtocolStack(channel.getProtocolStack());
+        channel.getProtocolStack().insertProtocol(added, ProtocolStack.Position.ABOVE, lower);
+        added.init();
     }
 
     static String xml(GroupSettings s) {
@@ -110,7 +114,6 @@ final class GroupStack {
                    enable_suspect_events="true" use_virtual_threads="false" diag.enabled="false"
                    thread_pool.min_threads="0" thread_pool.max_threads="64"/>
               <TCPPING initial_hosts="%s" port_range="0" async_discovery="true" num_discovery_runs="3"/>
-              <FD_ALL3 timeout="8s" interval="2s"/>
               <VERIFY_SUSPECT2 timeout="1s"/>
               <pbcast.NAKACK2 use_mcast_xmit="false" xmit_interval="2s"/>
               <UNICAST3 xmit_interval="500ms"/>

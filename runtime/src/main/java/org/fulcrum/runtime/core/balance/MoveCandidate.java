@@ -52,8 +52,7 @@ record MoveCandidate(
 
     /** Returns the time in which the memory travels. */
     double copySeconds() {
-        double limit = limits.megabytesPerSecond() == 0 ? Double.POSITIVE_INFINITY : limits.megabytesPerSecond() * 1e6;
-        return Pace.copySeconds(process, Math.min(limit, to.bytesPerSecond()));
+        return Pace.copySeconds(process, limits.limited(to.bytesPerSecond()));
     }
 
     double netSeconds() {

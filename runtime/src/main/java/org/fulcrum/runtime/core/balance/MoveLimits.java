@@ -27,4 +27,9 @@ public record MoveLimits(long pauseMillis, long megabytesPerSecond) {
                     + MIN_MEGABYTES_PER_SECOND + ", or 0 for no limit");
         }
     }
+
+    /** Returns a speed in bytes per second, reduced to the limit. */
+    public double limited(double bytesPerSecond) {
+        return megabytesPerSecond == 0 ? bytesPerSecond : Math.min(megabytesPerSecond * 1e6, bytesPerSecond);
+    }
 }

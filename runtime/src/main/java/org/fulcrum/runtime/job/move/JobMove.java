@@ -69,7 +69,7 @@ public final class JobMove {
     /** Carries out the move. {@code warnings} receives the warnings about a job that has left. */
     public MoveResult perform(Consumer<Reason> warnings) throws IOException, OperatorException {
         Verdict verdict = preflight.verdict(true, false);
-        if (!verdict.possible()) {
+        if (!blockers(verdict.reasons()).isEmpty()) {
             return new MoveResult.Refused(blockers(verdict.reasons()));
         }
         Handover handover = handovers.begin(firstRecord());
@@ -238,10 +238,8 @@ public final class JobMove {
                 .toList();
     }
 
-    private static List<Reason> blockers(List<Reason> reasons) {
-        return reasons.stream()
-                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
-                .toList();
+    private List<Reason> blockers(List<Reason> reasons) {
+        return preflight.options().blockersAmong(reasons);
     }
 
     private MoveResult rolledBack(String cause) {

@@ -7,9 +7,11 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 
@@ -23,7 +25,20 @@ public interface JobMoves extends JobTransport {
      * @param timing the wanted pause and the deadline
      * @param cause why the job moves
      */
-    record Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {}
+    record Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {
+        /**
+         * Returns the findings that prevent this move. Nobody reads the warnings of a move that only makes a job
+         * faster, so a possible difference prevents such a move.
+         */
+        public List<Reason> blockersAmong(List<Reason> findings) {
+            return findings.stream()
+                    .map(finding -> cause.isForSpeed() && Jobs.warnsOfDifference(finding)
+                            ? Reason.blocker(finding.code(), "only a person may accept this: " + finding.text())
+                            : finding)
+                    .filter(finding -> finding.severity() == Reason.Severity.BLOCKER)
+                    .toList();
+        }
+    }
 
     /**
      * A move for which this node has a frozen copy of the job.

@@ -99,6 +99,10 @@ public final class JobPreflight implements AutoCloseable {
                 () -> target.filter(JobDestination::isWaiting).isPresent());
     }
 
+    JobMoves.Options options() {
+        return options;
+    }
+
     Agent root() {
         return examiner.root();
     }

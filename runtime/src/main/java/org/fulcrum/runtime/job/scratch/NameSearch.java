@@ -16,6 +16,7 @@ import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.pages.ResidentPages;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.ByteSearch;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
@@ -30,6 +31,7 @@ public final class NameSearch {
     /** Consecutive reads overlap, so that no path is cut. */
     private static final int OVERLAP_BYTES = 1_024;
 
+    private static final int WINDOW_BYTES = 4_096;
     private static final long MAX_PROCESS_BYTES = 32L << 20;
     private static final long MAX_JOB_BYTES = 256L << 20;
 
@@ -65,7 +67,8 @@ public final class NameSearch {
     }
 
     private void addLink(String link) {
-        add(FileCalls.link(RUNTIME, link));
+        String path = FileCalls.link(RUNTIME, link);
+        directories.forEach(directory -> names.addFrom(path, directory));
     }
 
     private void searchMemory(int pid, int memory, long maxBytes) throws IOException {
@@ -112,11 +115,18 @@ public final class NameSearch {
             if (got <= 0) {
                 return;
             }
-            add(new String(chunk.get(0, (int) got), StandardCharsets.ISO_8859_1));
+            directories.forEach(directory -> searchChunk(got, directory));
         }
     }
 
-    private void add(String text) {
-        directories.forEach(directory -> names.addFrom(text, directory));
+    /** Most memory contains no path, so only the surroundings of a match become a text. */
+    private void searchChunk(long bytes, String directory) {
+        ByteSearch search = new ByteSearch(directory + "/");
+        for (long at = search.firstIn(chunk, 0, bytes); at >= 0; at = search.firstIn(chunk, at + WINDOW_BYTES, bytes)) {
+            long start = Math.max(0, at - OVERLAP_BYTES);
+            long end = Math.min(bytes, at + WINDOW_BYTES + OVERLAP_BYTES);
+            String text = new String(chunk.get(start, (int) (end - start)), StandardCharsets.ISO_8859_1);
+            names.addFrom(text, (int) (at - start), (int) (at - start) + WINDOW_BYTES, directory);
+        }
     }
 }

@@ -35,9 +35,14 @@ public final class PathNames {
 
     /** Adds the paths below a directory that occur in a text. */
     public void addFrom(String text, String directory) {
+        addFrom(text, 0, text.length(), directory);
+    }
+
+    /** Adds the paths that begin in a part of a text. The rest of the text is their context. */
+    void addFrom(String text, int from, int to, String directory) {
         String start = directory + "/";
-        for (int at = text.indexOf(start);
-                at >= 0 && paths.size() + stems.size() < MAX_NAMES;
+        for (int at = text.indexOf(start, from);
+                at >= 0 && at < to && paths.size() + stems.size() < MAX_NAMES;
                 at = text.indexOf(start, at + start.length())) {
             if (beginsPath(text, at)) {
                 addAt(text, at, start.length());

@@ -24,6 +24,9 @@ final class RunnableThreads {
     /** Min time between two readings, per thread that was read. So a node with many threads is read less often. */
     private static final long PAUSE_MILLIS_PER_THREAD = 2;
 
+    /** The kernel also takes its samples every 5 s. */
+    private static final long MIN_PAUSE_MILLIS = 5_000;
+
     private final Path proc;
     private final boolean wholeMachine;
     private final long self = ProcessHandle.current().pid();
@@ -40,7 +43,8 @@ final class RunnableThreads {
         if (wholeMachine) {
             return machineAverage();
         }
-        if (readAtMillis != Long.MIN_VALUE && nowMillis - readAtMillis < seenThreads * PAUSE_MILLIS_PER_THREAD) {
+        if (readAtMillis != Long.MIN_VALUE
+                && nowMillis - readAtMillis < Math.max(MIN_PAUSE_MILLIS, seenThreads * PAUSE_MILLIS_PER_THREAD)) {
             return average;
         }
         int running = count();

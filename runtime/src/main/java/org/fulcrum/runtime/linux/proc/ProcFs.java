@@ -336,6 +336,11 @@ public final class ProcFs {
         return List.copyOf(children);
     }
 
+    /** Returns the children that a process may have adopted. This runtime adopts none, and has many threads to read. */
+    public static List<Integer> possibleOrphansOf(int reaper) {
+        return reaper != 1 && reaper == ProcessHandle.current().pid() ? List.of() : children(reaper);
+    }
+
     private static List<Integer> childrenOf(Path thread) {
         try {
             String text = Files.readString(thread.resolve("children"));

@@ -45,7 +45,7 @@ public final class NativeFunction {
         return new NativeFunction(page);
     }
 
-    private static NativeFunction ofLibC(String name) {
+    static NativeFunction ofLibC(String name) {
         return new NativeFunction(
                 Linker.nativeLinker().defaultLookup().findOrThrow(name).address());
     }

@@ -63,6 +63,11 @@ final class DescendantSearch {
         return foundTwice;
     }
 
+    /** Returns whether the latest poll has found a process that is not managed yet. */
+    boolean hasCandidates() {
+        return !foundOnce.isEmpty();
+    }
+
     private static Set<Integer> children(Set<Integer> parents) {
         return parents.stream().flatMap(pid -> ProcFs.children(pid).stream()).collect(Collectors.toSet());
     }
@@ -72,7 +77,9 @@ final class DescendantSearch {
      * of a reaper have nothing to do with Fulcrum.
      */
     private Set<Integer> orphans(Set<Integer> managedPids) {
-        Set<Integer> reaped = children(ancestors);
+        Set<Integer> reaped = ancestors.stream()
+                .flatMap(pid -> ProcFs.possibleOrphansOf(pid).stream())
+                .collect(Collectors.toSet());
         Set<Integer> unmanaged = reaped.stream()
                 .filter(pid -> !managedPids.contains(pid) && (unmanagedOrphans.contains(pid) || !isMarked.test(pid)))
                 .collect(Collectors.toSet());

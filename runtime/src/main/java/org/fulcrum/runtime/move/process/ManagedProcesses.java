@@ -3,6 +3,7 @@ package org.fulcrum.runtime.move.process;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,11 @@ public final class ManagedProcesses implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedProcesses.class);
     private static final long POLL_INTERVAL_MILLIS = 500;
     private static final long MAX_POLL_INTERVAL_MILLIS = 2_000;
+
+    /** After this many polls without any managed process, further orphans are unlikely, and the polls become rare. */
+    private static final int MAX_EMPTY_POLLS = 10;
+
+    private static final Duration REST = Duration.ofSeconds(15);
 
     /** Time between two polls, as a multiple of the time of one poll. So many processes are polled less often. */
     private static final long SLEEP_PER_WORK = 10;
@@ -115,6 +121,7 @@ public final class ManagedProcesses implements AutoCloseable {
         } else {
             journal.recordHome(process, process.epoch());
             processes.put(process.pid(), process);
+            notifyAll();
         }
         onChange.run();
     }
@@ -167,6 +174,7 @@ public final class ManagedProcesses implements AutoCloseable {
         ProcessKey key = new ProcessKey(nodeName, entry.pid());
         ManagedProcess process = new ManagedProcess(key, entry, journal.terms(entry.pid()));
         processes.put(entry.pid(), process);
+        notifyAll();
         return process;
     }
 
@@ -317,6 +325,7 @@ public final class ManagedProcesses implements AutoCloseable {
 
     private void watchProcesses() {
         long shrunkNanos = System.nanoTime();
+        long emptyPolls = 0;
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 long startNanos = System.nanoTime();
@@ -330,9 +339,20 @@ public final class ManagedProcesses implements AutoCloseable {
                 }
                 long workMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
                 Thread.sleep(Math.clamp(SLEEP_PER_WORK * workMillis, POLL_INTERVAL_MILLIS, MAX_POLL_INTERVAL_MILLIS));
+                emptyPolls = processes.isEmpty() && !descendantSearch.hasCandidates() ? emptyPolls + 1 : 0;
+                if (emptyPolls > MAX_EMPTY_POLLS) {
+                    awaitProcess();
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void awaitProcess() throws InterruptedException {
+        long endNanos = System.nanoTime() + REST.toNanos();
+        while (processes.isEmpty() && endNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
         }
     }
 

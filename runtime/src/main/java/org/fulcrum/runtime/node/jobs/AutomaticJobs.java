@@ -5,20 +5,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.scheduling.JobSteering;
 
 /** The jobs of this node, as its balance sees them. */
 record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelease) implements JobSteering.Jobs {
-    private static final JobMoves.Options OPTIONS =
-            new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.LOAD);
 
     @Override
     public boolean canGoTo(String node) {
@@ -38,21 +34,17 @@ record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelea
     }
 
     @Override
-    public Optional<String> warning(String id, String node) {
-        return running(id).stream()
-                .flatMap(job ->
-                        mover.transports().apply(job).explain(job, Optional.of(node), OPTIONS).reasons().stream())
-                .filter(Jobs::warnsOfDifference)
-                .map(Reason::text)
-                .findFirst();
-    }
-
-    @Override
-    public MoveResult move(String id, String node, String reason) throws OperatorException {
+    public MoveResult move(String id, String node, String reason, MoveTiming timing) throws OperatorException {
         Optional<Job> job = running(id);
         return job.isEmpty()
                 ? new MoveResult.Ended()
-                : mover.move(new JobMover.Order(job.get(), node, OPTIONS, self, JobMover.Origin.BALANCE, reason));
+                : mover.move(new JobMover.Order(
+                        job.get(),
+                        node,
+                        new JobMoves.Options(false, false, timing, MoveCause.LOAD),
+                        self,
+                        JobMover.Origin.BALANCE,
+                        reason));
     }
 
     private Optional<Job> running(String id) {

@@ -108,7 +108,7 @@ final class JobMembers {
         Map<JobMark, String> idsByMark = idsByMark(jobs);
         // The kernel may skip a child in its list while a sibling ends. So each list is read twice.
         return Stream.concat(reapers.stream(), reapers.stream())
-                .flatMap(reaper -> ProcFs.children(reaper).stream())
+                .flatMap(reaper -> ProcFs.possibleOrphansOf(reaper).stream())
                 .distinct()
                 .filter(pid -> !firstPids.contains(pid) && ProcFs.startTime(pid).orElse(-1L) >= oldestTicks)
                 .collect(Collectors.groupingBy(pid -> jobIdOf(pid, idsByMark)));

@@ -96,7 +96,8 @@ record JobMover(
 
     /** Moves a job. The result of a successful move has the warnings of the examination. */
     MoveResult move(Order order) throws OperatorException {
-        return move(order, _ -> true);
+        // Nobody waits for an order of the balance, so its refusal is no event.
+        return move(order, result -> order.origin != Origin.BALANCE || !(result instanceof MoveResult.Refused));
     }
 
     /** Moves a job to the best node. If no node has room, stores the job; then the refusal is no event. */

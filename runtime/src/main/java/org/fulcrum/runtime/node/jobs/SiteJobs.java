@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.jobs;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,9 +52,14 @@ public record SiteJobs(Membership membership) {
                 .orElse(true);
     }
 
-    /** Returns whether a node is this node, or has sent news in the last 3 s. Any other node may be off. */
+    /**
+     * Returns whether a node is this node, or has sent anything in the last 3 s. Any other node may be off. In a large
+     * site, the gossip about a living node is often older.
+     */
     boolean isPresent(MemberTable.Row<NodeReport> node) {
-        return node.name().equals(membership.name()) || node.ageMillis() < SILENT_MILLIS;
+        return node.name().equals(membership.name())
+                || node.ageMillis() < SILENT_MILLIS
+                || membership.controlPlane().hasHeardWithin(node.name(), Duration.ofMillis(SILENT_MILLIS));
     }
 
     SiteContacts contacts(LossSource losses) {

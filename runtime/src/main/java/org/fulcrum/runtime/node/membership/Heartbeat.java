@@ -1,9 +1,11 @@
 package org.fulcrum.runtime.node.membership;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -36,6 +38,8 @@ public final class Heartbeat implements AutoCloseable {
     /** Min interval between two reports, milliseconds. */
     static final long MIN_GAP_MILLIS = 200;
 
+    private static final int BEATS_PER_REPETITION = 5;
+
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
 
     private final SelfReport self;
@@ -45,8 +49,10 @@ public final class Heartbeat implements AutoCloseable {
     private final PartnerSites partnerSites;
     private final Consumer<NodeReport> reportListener;
     private final ListFetcher listFetcher;
+    private final Repetition repetition = new Repetition(BEATS_PER_REPETITION);
     private final RandomGenerator random = RandomGenerator.getDefault();
     private final Semaphore earlyBeatRequests = new Semaphore(0);
+    private final AtomicLong viewChanges = new AtomicLong();
     private final AtomicBoolean changed = new AtomicBoolean();
     private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::run);
     private volatile boolean stopped;
@@ -83,7 +89,12 @@ public final class Heartbeat implements AutoCloseable {
     }
 
     /** Starts the next heartbeat early, because a new member may not know this member yet. */
-    void beatEarly() {
+    void viewChanged() {
+        viewChanges.incrementAndGet();
+        beatEarly();
+    }
+
+    private void beatEarly() {
         if (earlyBeatRequests.availablePermits() == 0) {
             earlyBeatRequests.release();
         }
@@ -121,9 +132,16 @@ public final class Heartbeat implements AutoCloseable {
         }
         boolean urgent = changed.getAndSet(false);
         NodeReport report = urgent ? changed() : refreshOwnReport();
-        controlPlane.sendReport(report, recipients(report), urgent);
-        controlPlane.gossip(clusterState.gossipWindow());
-        policy.versionedPolicy().ifPresent(news -> controlPlane.sendPolicy(news, false));
+        // In a small group, each member gets each report. Gossip and settings then only make up for lost messages.
+        boolean isComplete = !controlPlane.isSmallSite()
+                || repetition.isDue(List.of(viewChanges.get(), report.incarnation(), policy.snapshot()));
+        if (isComplete || urgent) {
+            controlPlane.sendReport(report, recipients(report), urgent);
+            controlPlane.gossip(clusterState.gossipWindow());
+            policy.versionedPolicy().ifPresent(news -> controlPlane.sendPolicy(news, false));
+        } else {
+            controlPlane.sendOnlyReport(report);
+        }
         if (controlPlane.isGateway()) {
             controlPlane.gossipToSites(
                     partnerSites.reportReceivers(controlPlane.reachableSites()),

@@ -86,7 +86,7 @@ public final class Membership implements AutoCloseable {
             public void membersChanged(Set<String> lost) {
                 clusterState.removeMembers(lost);
                 if (heartbeat.isDone()) {
-                    heartbeat.join().beatEarly();
+                    heartbeat.join().viewChanged();
                 }
             }
 

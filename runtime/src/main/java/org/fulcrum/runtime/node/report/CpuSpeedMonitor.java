@@ -17,12 +17,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Measures the speed of this node's processors on a thread of its own. The first result is stored for the next start.
  *
- * <p>Every 2 s, a short measurement checks whether the speed has changed. An overheated node, for example, may lose
+ * <p>Every 8 s, a short measurement checks whether the speed has changed. An overheated node, for example, may lose
  * half of its speed. Processor time that a hypervisor takes away also lowers the speed. A control group limit does not
  * change the speed, because the limit lowers the number of processors instead.
  */
 public final class CpuSpeedMonitor implements AutoCloseable {
     /** Interval between two short measurements, milliseconds. One measurement takes about 1 ms of processor time. */
+    private static final long STEADY_INTERVAL_MILLIS = 8_000;
+
+    /** The same interval after a result that was too low. */
     static final long CHECK_INTERVAL_MILLIS = 2_000;
 
     /**
@@ -107,8 +110,9 @@ public final class CpuSpeedMonitor implements AutoCloseable {
         StolenTime stolenTime = new StolenTime(Path.of("/proc"), System.nanoTime());
         while (true) {
             speed = speedWatch.currentSpeed() * (1 - stolenTime.stolenFraction(System.nanoTime()));
-            Thread.sleep(CHECK_INTERVAL_MILLIS);
-            speedWatch.update(CHECK_INTERVAL_MILLIS * 1_000_000, thermalSigns.throttled());
+            long intervalMillis = speedWatch.isInDoubt() ? CHECK_INTERVAL_MILLIS : STEADY_INTERVAL_MILLIS;
+            Thread.sleep(intervalMillis);
+            speedWatch.update(intervalMillis * 1_000_000, thermalSigns.throttled());
             loggedSpeed = logChange(loggedSpeed, speedWatch, thermalSigns);
             if (speedWatch.maxSpeed() > storedSpeed * STORE_FACTOR) {
                 storedSpeed = speedWatch.maxSpeed();

@@ -60,6 +60,11 @@ final class SpeedWatch {
         return currentSpeed;
     }
 
+    /** Returns whether the latest result was lower than the current speed, and needs a confirmation. */
+    boolean isInDoubt() {
+        return lowerResults > 0;
+    }
+
     /** Returns the highest speed so far. */
     double maxSpeed() {
         return maxSpeed;

@@ -10,8 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.junit.jupiter.api.AfterEach;
@@ -120,14 +123,19 @@ class JobDrainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"job-scratch, true", "job-of-a-later-release, true", "job-stream, false", "cpu-held, false"})
-    void balanceLearnsOfEachWarningThatMayChangeTheResult(String code, boolean stays) throws Exception {
-        String id = newJob();
-        moves.refusalByNode.put("n2", Reason.warning(code, "differs"));
-
+    @CsvSource({
+        "job-scratch, LOAD, 1",
+        "job-of-a-later-release, LOAD, 1",
+        "job-stream, LOAD, 0",
+        "cpu-held, LOAD, 0",
+        "job-scratch, DRAIN, 0"
+    })
+    void warningThatMayChangeTheResultStopsOnlyTheBalance(String code, MoveCause cause, int blockers) {
         assertEquals(
-                stays,
-                new AutomaticJobs("n1", mover, _ -> true).warning(id, "n2").isPresent());
+                blockers,
+                new JobMoves.Options(false, false, MoveTiming.DEFAULT, cause)
+                        .blockersAmong(List.of(Reason.warning(code, "differs")))
+                        .size());
     }
 
     @Test
