@@ -43,6 +43,7 @@ reboot.command=$state/bin/lab-reboot
 automation=$automation
 warm.up=${FULCRUM_LAB_WARM_UP:-yes}
 TEXT
+  if is_large; then echo speed=1 >>"$state/$1/node.properties"; fi # its busy nodes would measure each other
   # A virtual machine does not reach the power switch.
   is_machine "$1" || echo "fence.command=$state/bin/lab-fence \"\$1\"" >>"$state/$1/node.properties"
   if [ "${#sites[@]}" -gt 0 ]; then write_site "$(site_of "$1")" >>"$state/$1/node.properties"; fi
@@ -54,13 +55,13 @@ site_of() { # NODE
   if [ -s "$state/sites" ]; then sed -n "s/^$1 //p" "$state/sites"; else printf '%s\n' "$lab"; fi
 }
 
-# Prints the addresses of all nodes of a site. Each node can ask all others when it joins, so that nodes can start in
-# any order.
+# Prints the addresses of the nodes of a site. In a small lab, each node can ask all others when it joins, so that nodes
+# can start in any order.
 seeds() { # SITE PORT [MOST]
-  local number=0 node list= left=${3:-$max_nodes}
+  local number=0 node list= left=${3:-$small_lab_nodes}
   for node in $(node_names); do
     number=$((number + 1))
-    if [ "$(site_of "$node")" = "$1" ] && [ "$left" -gt 0 ]; then
+    if [ "$left" -gt 0 ] && [ "$(site_of "$node")" = "$1" ]; then
       list+=${list:+,}$(address "$number")[$2]
       left=$((left - 1))
     fi
@@ -156,6 +157,7 @@ make_node() { # NODE NUMBER
   fi
   mkdir "$state/$node"
   mkfifo "$state/$node/start"
+  if is_large && [ "$number" -le 4 ]; then touch "$state/$node/watcher"; fi
   write_properties "$node" "$number"
   boot_node "$node" "$number"
 }

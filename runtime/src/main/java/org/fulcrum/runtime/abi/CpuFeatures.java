@@ -3,6 +3,7 @@ package org.fulcrum.runtime.abi;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +23,7 @@ public record CpuFeatures(Set<CpuFeature> all) {
 
     /** Copies the set. */
     public CpuFeatures {
-        all = Set.copyOf(all);
+        all = all.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(all));
     }
 
     /** Returns the features for words of /proc/cpuinfo. Words without a {@link CpuFeature} are ignored. */
@@ -42,9 +43,10 @@ public record CpuFeatures(Set<CpuFeature> all) {
     }
 
     /** Returns the set as 64-bit numbers. Feature i is bit i % 64 of the number with index i / 64. */
+    @SuppressWarnings("EnumOrdinal") // the order of the features is their number in messages
     public List<Long> bits() {
         BitSet set = new BitSet();
-        all.forEach(f -> set.set(ORDER.indexOf(f)));
+        all.forEach(f -> set.set(f.ordinal()));
         return LongStream.of(set.toLongArray()).boxed().toList();
     }
 

@@ -352,11 +352,11 @@ public final class ControlPlane implements AutoCloseable {
         return member.equals(self) || directory.isInView(member);
     }
 
-    /** Returns whether a member has sent anything directly to this member within a time. */
-    public boolean hasHeardWithin(String member, Duration time) {
+    /** Returns whether a member has given a sign of life in the group within a time. */
+    public boolean isInContact(String member, Duration time) {
         return directory
                 .address(member)
-                .filter(address -> group.join().hasHeardWithin(address, time))
+                .filter(address -> group.join().isInContact(address, time))
                 .isPresent();
     }
 

@@ -223,10 +223,10 @@ public final class Group implements AutoCloseable {
         return List.copyOf(others.subList(0, Math.min(maxMembers, others.size())));
     }
 
-    /** Returns whether a member has sent anything to this member within a time. Each member does so every 2 s. */
-    public boolean hasHeardWithin(Address member, Duration time) {
+    /** Returns whether a member has given a sign of life within a time. Each member does so every 2 s. */
+    public boolean isInContact(Address member, Duration time) {
         GroupContacts contacts = channel.getProtocolStack().findProtocol(GroupContacts.class);
-        return contacts.hasHeardWithin(member, time);
+        return contacts.isInContact(member, time);
     }
 
     /** Returns this member's address in the group. */

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.cluster.group;
 
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.cluster.message.RateLimit;
 import org.jgroups.Address;
@@ -22,10 +23,36 @@ final class GroupMerge extends MERGE3 {
     /** Two coordinators answer each other's announcements. This limit ends that exchange. */
     private final RateLimit checkLimit = new RateLimit(1, 3_000);
 
-    GroupMerge() {
+    private final GroupContacts contacts;
+
+    GroupMerge(GroupContacts contacts) {
+        this.contacts = contacts;
         id = ClassConfigurator.getProtocolId(MERGE3.class); // the number of the headers on the wire
         min_interval = 4_000;
         max_interval = 10_000;
+    }
+
+    /**
+     * An announcement costs three messages per member. So the members that rely on watchers together announce only as
+     * often as one.
+     */
+    @Override
+    protected synchronized void startInfoSender() {
+        if (!isInfoSenderRunning()) {
+            info_sender_future = timer.scheduleWithDynamicInterval(
+                    new InfoSender() {
+                        @Override
+                        public void run() {
+                            View current = view;
+                            if (current != null
+                                    && (!contacts.reliesOnWatchers()
+                                            || ThreadLocalRandom.current().nextInt(current.size()) == 0)) {
+                                super.run();
+                            }
+                        }
+                    },
+                    false);
+        }
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.log.LogEvent;
 import org.slf4j.Logger;
@@ -28,14 +29,14 @@ final class GroupPort extends ServerSocket {
 
     private static final Duration ERROR_PAUSE = Duration.ofSeconds(1);
 
-    private final Optional<GroupTls> tls;
+    private final Supplier<GroupSocket> newSocket;
     private final Queue<GroupSocket> handshakes = new ConcurrentLinkedQueue<>();
 
     /** An empty element means that this port is closed. */
     private final BlockingQueue<Optional<GroupSocket>> ready = new LinkedBlockingQueue<>();
 
-    GroupPort(Optional<GroupTls> tls) throws IOException {
-        this.tls = tls;
+    GroupPort(Supplier<GroupSocket> newSocket) throws IOException {
+        this.newSocket = newSocket;
     }
 
     @Override
@@ -46,7 +47,7 @@ final class GroupPort extends ServerSocket {
 
     private void acceptAll() {
         while (!isClosed()) {
-            GroupSocket socket = new GroupSocket(tls);
+            GroupSocket socket = newSocket.get();
             try {
                 implAccept(socket);
                 makeRoom();

@@ -17,6 +17,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.fulcrum.runtime.security.Identity;
@@ -41,6 +42,7 @@ final class GroupSocket extends Socket {
     private static final ThreadLocal<GroupSocket> LAST_READ = new ThreadLocal<>();
 
     private final Optional<GroupTls> tls;
+    private final Predicate<InetAddress> mayBeSilent;
     private final CompletableFuture<InputStream> established = new CompletableFuture<>();
     private final SendQueue output = new SendQueue(this::abort);
     private volatile @Nullable SSLSocket layer;
@@ -49,8 +51,12 @@ final class GroupSocket extends Socket {
     /** The thread on which the TLS layer takes the plain streams of this socket. */
     private volatile @Nullable Thread layeringThread;
 
-    /** Creates an unconnected socket. {@code tls} is empty with {@code security=off}. */
-    GroupSocket(Optional<GroupTls> tls) {
+    /**
+     * Creates an unconnected socket. {@code tls} is empty with {@code security=off}. {@code mayBeSilent} selects the
+     * peers that send no heartbeats.
+     */
+    GroupSocket(Optional<GroupTls> tls, Predicate<InetAddress> mayBeSilent) {
+        this.mayBeSilent = mayBeSilent;
         this.tls = tls;
     }
 
@@ -190,12 +196,24 @@ final class GroupSocket extends Socket {
         public int read(byte[] bytes, int offset, int length) throws IOException {
             LAST_READ.set(GroupSocket.this);
             try {
-                return established.join().read(bytes, offset, length);
+                return awaitBytes(bytes, offset, length);
             } catch (CompletionException | CancellationException failed) {
                 throw new SocketException("the connection was not established", failed);
             } catch (SSLException | SocketTimeoutException failed) {
                 fail(failed);
                 throw new SocketException("the connection has failed", failed);
+            }
+        }
+
+        private int awaitBytes(byte[] bytes, int offset, int length) throws IOException {
+            while (true) {
+                try {
+                    return established.join().read(bytes, offset, length);
+                } catch (SocketTimeoutException silent) {
+                    if (!mayBeSilent.test(getInetAddress())) {
+                        throw silent;
+                    }
+                }
             }
         }
     }

@@ -1,9 +1,11 @@
 package org.fulcrum.runtime.cluster.group;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jgroups.util.DefaultSocketFactory;
 
 /**
@@ -12,19 +14,21 @@ import org.jgroups.util.DefaultSocketFactory;
  */
 final class GroupSockets extends DefaultSocketFactory {
     private final Optional<GroupTls> tls;
+    private final Predicate<InetAddress> mayBeSilent;
 
     /** Creates the factory. {@code tls} is empty with {@code security=off}. */
-    GroupSockets(Optional<GroupTls> tls) {
+    GroupSockets(Optional<GroupTls> tls, Predicate<InetAddress> mayBeSilent) {
+        this.mayBeSilent = mayBeSilent;
         this.tls = tls;
     }
 
     @Override
     public Socket createSocket(String service) {
-        return new GroupSocket(tls);
+        return new GroupSocket(tls, mayBeSilent);
     }
 
     @Override
     public ServerSocket createServerSocket(String service) throws IOException {
-        return new GroupPort(tls);
+        return new GroupPort(() -> new GroupSocket(tls, mayBeSilent));
     }
 }

@@ -90,9 +90,10 @@ final class GroupStack {
                 .setDiscardOwnMessages(true);
         Optional<GroupTls> tls =
                 settings.credentials().enabled() ? Optional.of(GroupTls.install(channel, settings)) : Optional.empty();
-        channel.getProtocolStack().getTransport().setSocketFactory(new GroupSockets(tls));
-        insertAbove(channel, TCPPING.class, new GroupMerge());
-        insertAbove(channel, GroupMerge.class, new GroupContacts());
+        GroupContacts contacts = new GroupContacts();
+        channel.getProtocolStack().getTransport().setSocketFactory(new GroupSockets(tls, contacts::mayBeSilent));
+        insertAbove(channel, TCPPING.class, new GroupMerge(contacts));
+        insertAbove(channel, GroupMerge.class, contacts);
         return channel;
     }
 

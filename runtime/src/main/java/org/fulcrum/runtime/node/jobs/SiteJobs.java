@@ -53,13 +53,13 @@ public record SiteJobs(Membership membership) {
     }
 
     /**
-     * Returns whether a node is this node, or has sent anything in the last 3 s. Any other node may be off. In a large
-     * site, the gossip about a living node is often older.
+     * Returns whether a node is this node, or has given a sign of life in the last 3 s. Any other node may be off. In a
+     * large site, the gossip about a living node is often older.
      */
     boolean isPresent(MemberTable.Row<NodeReport> node) {
         return node.name().equals(membership.name())
                 || node.ageMillis() < SILENT_MILLIS
-                || membership.controlPlane().hasHeardWithin(node.name(), Duration.ofMillis(SILENT_MILLIS));
+                || membership.controlPlane().isInContact(node.name(), Duration.ofMillis(SILENT_MILLIS));
     }
 
     SiteContacts contacts(LossSource losses) {

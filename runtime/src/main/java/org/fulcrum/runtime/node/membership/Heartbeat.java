@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.cluster.ControlPlane;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.scheduling.PartnerSites;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A thread that measures this member once per second, and then sends its report and gossip to other members. The thread
  * also sends snapshots to local listeners. After an important change, the next report is sent earlier, but at most 5
- * reports are sent per second.
+ * reports are sent per second. A node without programs and load skips every second measurement.
  */
 public final class Heartbeat implements AutoCloseable {
     /** Mean interval between two measurements, milliseconds. */
@@ -57,6 +58,7 @@ public final class Heartbeat implements AutoCloseable {
     private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::run);
     private volatile boolean stopped;
 
+    private boolean mayRest;
     private long sequence;
     private long changes;
 
@@ -101,17 +103,25 @@ public final class Heartbeat implements AutoCloseable {
     }
 
     private void run() {
-        long nextMeasure = System.nanoTime();
+        long nextNanos = System.nanoTime();
+        boolean hasRested = false;
+        boolean isRequested = false;
         while (!stopped) {
-            boolean measure = System.nanoTime() - nextMeasure >= 0;
-            nextMeasure = measure ? System.nanoTime() + periodNanos() : nextMeasure;
+            boolean isDue = System.nanoTime() - nextNanos >= 0;
+            if (isDue) {
+                nextNanos = System.nanoTime() + periodNanos();
+                hasRested = !hasRested && mayRest && !isRequested && !clusterState.hasListeners();
+            }
             try {
-                beat(measure);
+                // A large site needs the gossip of resting nodes, too.
+                if (!isDue || !hasRested || !controlPlane.isSmallSite()) {
+                    beat(isDue && !hasRested);
+                }
             } catch (RuntimeException failed) {
                 LOG.error(LogEvent.INTERNAL_ERROR, "heartbeat failed, the next one follows within 2 s", failed);
             }
             try {
-                pause(nextMeasure);
+                isRequested = pause(nextNanos);
             } catch (InterruptedException stopping) {
                 return;
             }
@@ -132,6 +142,9 @@ public final class Heartbeat implements AutoCloseable {
         }
         boolean urgent = changed.getAndSet(false);
         NodeReport report = urgent ? changed() : refreshOwnReport();
+        mayRest = report.isEmpty()
+                && report.availability().isOpen()
+                && report.reading().demand() < ProcessView.MIN_DEMAND;
         // In a small group, each member gets each report. Gossip and settings then only make up for lost messages.
         boolean isComplete = !controlPlane.isSmallSite()
                 || repetition.isDue(List.of(viewChanges.get(), report.incarnation(), policy.snapshot()));
@@ -210,22 +223,22 @@ public final class Heartbeat implements AutoCloseable {
 
     /**
      * Waits until the next measurement or until an early heartbeat is requested, but at least 200 ms. Meanwhile, sends
-     * snapshots to the listeners when other members have sent news.
+     * snapshots to the listeners when other members have sent news. Returns whether a heartbeat was requested.
      */
-    private void pause(long untilNanos) throws InterruptedException {
-        Thread.sleep(MIN_GAP_MILLIS);
-        serveListeners();
-        while (!stopped) {
-            long leftMillis = (untilNanos - System.nanoTime()) / 1_000_000;
-            if (leftMillis <= 0) {
-                return;
+    private boolean pause(long untilNanos) throws InterruptedException {
+        long gapNanos = TimeUnit.MILLISECONDS.toNanos(MIN_GAP_MILLIS);
+        long earliestNanos = System.nanoTime() + gapNanos;
+        boolean isRequested = false;
+        while (!stopped && !isRequested && untilNanos - System.nanoTime() > 0) {
+            long leftNanos = untilNanos - System.nanoTime();
+            isRequested = earlyBeatRequests.tryAcquire(
+                    clusterState.hasListeners() ? Math.min(gapNanos, leftNanos) : leftNanos, TimeUnit.NANOSECONDS);
+            if (!isRequested) {
+                serveListeners();
             }
-            long slice = clusterState.hasListeners() ? Math.min(MIN_GAP_MILLIS, leftMillis) : leftMillis;
-            if (earlyBeatRequests.tryAcquire(slice, TimeUnit.MILLISECONDS)) {
-                return;
-            }
-            serveListeners();
         }
+        TimeUnit.NANOSECONDS.sleep(earliestNanos - System.nanoTime());
+        return isRequested;
     }
 
     @Override

@@ -59,7 +59,7 @@ class GroupSocketTest {
         // The kernel drops further attempts to connect when the backlog is full.
         try (ServerSocket full = new ServerSocket(0, 1, HOST)) {
             while (sockets.size() < 10) {
-                GroupSocket socket = new GroupSocket(Optional.empty());
+                GroupSocket socket = new GroupSocket(Optional.empty(), _ -> false);
                 sockets.add(socket);
                 socket.connect(new InetSocketAddress(HOST, full.getLocalPort()), 60_000);
                 socket.getOutputStream().write(BLOCK);
@@ -75,7 +75,7 @@ class GroupSocketTest {
     @Test
     void waitingBytesArriveBeforeTheEndOfTheConnection() throws IOException {
         try (ServerSocket port = new ServerSocket(0, 1, HOST)) {
-            GroupSocket socket = new GroupSocket(Optional.empty());
+            GroupSocket socket = new GroupSocket(Optional.empty(), _ -> false);
             socket.connect(new InetSocketAddress(HOST, port.getLocalPort()), 10_000);
             try (Socket peer = port.accept()) {
                 socket.getOutputStream().write(1);
