@@ -89,6 +89,11 @@ public interface Engine {
      */
     List<ProcessStatus> homeProcesses();
 
+    /** Returns one of the {@link #homeProcesses}. */
+    default Optional<ProcessStatus> homeProcess(int pid) {
+        return homeProcesses().stream().filter(home -> home.key().pid() == pid).findFirst();
+    }
+
     /** Returns the bodies that this node hosts. */
     List<GuestProcess> guests();
 

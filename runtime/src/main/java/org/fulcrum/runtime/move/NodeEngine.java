@@ -216,6 +216,11 @@ public final class NodeEngine implements Engine {
     }
 
     @Override
+    public Optional<ProcessStatus> homeProcess(int pid) {
+        return processes.snapshotOf(pid);
+    }
+
+    @Override
     public List<GuestProcess> guests() {
         return guestBodies.guests().stream()
                 .map(body -> new GuestProcess(body.key(), body.localPid(), body.calls()))

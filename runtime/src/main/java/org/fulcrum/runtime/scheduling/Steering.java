@@ -83,7 +83,9 @@ public final class Steering {
     /** Runs one decision round with the latest report of this node, and orders the decided moves. */
     public synchronized void runRound(NodeReport own) {
         thisNode = withoutLeaving(NodeViews.nodeView(own));
-        boolean idle = own.homes().isEmpty() && own.guests().isEmpty();
+        // A closed node makes no decisions, and accepts no process.
+        boolean idle = own.homes().isEmpty() && own.guests().isEmpty()
+                || !own.availability().isOpen() && decisionListener.isEmpty();
         boolean needsNoMembers = idle && !paceFeedback.hasPending() && decisionListener.isEmpty();
         List<MemberTable.Row<NodeReport>> members =
                 needsNoMembers ? List.of() : inputs.rows().get();

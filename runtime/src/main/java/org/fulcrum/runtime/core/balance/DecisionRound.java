@@ -1,8 +1,10 @@
 package org.fulcrum.runtime.core.balance;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.fulcrum.runtime.api.unit.ByteSize;
 
 /**
@@ -15,7 +17,7 @@ final class DecisionRound {
     final Candidates candidates;
     final MarginalCost costs;
     final List<Decision> decisions = new ArrayList<>();
-    private final List<ProcessView> remaining;
+    private final Map<String, ProcessView> remainingById = new LinkedHashMap<>();
     private NodeView self;
 
     DecisionRound(Situation situation, Parameters parameters) {
@@ -23,7 +25,7 @@ final class DecisionRound {
         this.parameters = parameters;
         candidates = new Candidates(situation.self().withUsableFigures(), situation.candidates(), parameters);
         costs = MarginalCost.forNodes(situation.self().withUsableFigures(), candidates.all());
-        remaining = new ArrayList<>(situation.processes());
+        situation.processes().forEach(process -> remainingById.put(process.id(), process));
         self = situation.self().withUsableFigures();
     }
 
@@ -33,7 +35,7 @@ final class DecisionRound {
 
     /** Returns the processes that stay on the node according to the decisions so far. */
     List<ProcessView> remaining() {
-        return remaining;
+        return List.copyOf(remainingById.values());
     }
 
     /**
@@ -41,7 +43,7 @@ final class DecisionRound {
      * this node for at least {@link Parameters#residencyMillis()}.
      */
     List<ProcessView> movable() {
-        return remaining.stream()
+        return remainingById.values().stream()
                 .filter(p -> p.isMovable() && !p.waitsOn(self) && p.residentMillis() >= parameters.residencyMillis())
                 .toList();
     }
@@ -102,7 +104,7 @@ final class DecisionRound {
                 parameters.automation().movesProcesses(),
                 reasons));
         self = self.minus(p);
-        remaining.remove(p);
+        remainingById.remove(p.id());
         candidates.addProcess(move.to().node().name(), p);
     }
 }

@@ -323,6 +323,13 @@ public final class ManagedProcesses implements AutoCloseable {
         return known != null && known.exists() ? Optional.empty() : Optional.of(register(child, 0, terms.asChange()));
     }
 
+    /** Returns the state of one process; empty if it is not managed. */
+    public Optional<ProcessStatus> snapshotOf(int pid) {
+        return Optional.ofNullable(processes.get(pid))
+                .filter(process -> process.state() != State.ENDED)
+                .map(ManagedProcess::snapshot);
+    }
+
     private void watchProcesses() {
         long shrunkNanos = System.nanoTime();
         long emptyPolls = 0;

@@ -39,6 +39,9 @@ public final class Heartbeat implements AutoCloseable {
     /** Min interval between two reports, milliseconds. */
     static final long MIN_GAP_MILLIS = 200;
 
+    /** A report lists all processes, so a node with hundreds of them sends fewer urgent reports. */
+    private static final long GAP_MILLIS_PER_PROCESS = 1;
+
     private static final int BEATS_PER_REPETITION = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
@@ -59,6 +62,7 @@ public final class Heartbeat implements AutoCloseable {
     private volatile boolean stopped;
 
     private boolean mayRest;
+    private long gapMillis = MIN_GAP_MILLIS;
     private long sequence;
     private long changes;
 
@@ -121,7 +125,7 @@ public final class Heartbeat implements AutoCloseable {
                 LOG.error(LogEvent.INTERNAL_ERROR, "heartbeat failed, the next one follows within 2 s", failed);
             }
             try {
-                isRequested = pause(nextNanos);
+                isRequested = pause(nextNanos, gapMillis);
             } catch (InterruptedException stopping) {
                 return;
             }
@@ -142,6 +146,10 @@ public final class Heartbeat implements AutoCloseable {
         }
         boolean urgent = changed.getAndSet(false);
         NodeReport report = urgent ? changed() : refreshOwnReport();
+        gapMillis = Math.clamp(
+                (report.homes().size() + report.guests().size()) * GAP_MILLIS_PER_PROCESS,
+                MIN_GAP_MILLIS,
+                PERIOD_MILLIS - JITTER_MILLIS);
         mayRest = report.isEmpty()
                 && report.availability().isOpen()
                 && report.reading().demand() < ProcessView.MIN_DEMAND;
@@ -222,12 +230,13 @@ public final class Heartbeat implements AutoCloseable {
     }
 
     /**
-     * Waits until the next measurement or until an early heartbeat is requested, but at least 200 ms. Meanwhile, sends
-     * snapshots to the listeners when other members have sent news. Returns whether a heartbeat was requested.
+     * Waits until the next measurement or until an early heartbeat is requested, but at least {@code minMillis}.
+     * Meanwhile, sends snapshots to the listeners when other members have sent news. Returns whether a heartbeat was
+     * requested.
      */
-    private boolean pause(long untilNanos) throws InterruptedException {
+    private boolean pause(long untilNanos, long minMillis) throws InterruptedException {
         long gapNanos = TimeUnit.MILLISECONDS.toNanos(MIN_GAP_MILLIS);
-        long earliestNanos = System.nanoTime() + gapNanos;
+        long earliestNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(minMillis);
         boolean isRequested = false;
         while (!stopped && !isRequested && untilNanos - System.nanoTime() > 0) {
             long leftNanos = untilNanos - System.nanoTime();

@@ -233,9 +233,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
 
     @Override
     public Optional<ProcessStatus> findProcess(int pid) {
-        return engine.homeProcesses().stream()
-                .filter(home -> home.key().pid() == pid)
-                .findFirst();
+        return engine.homeProcess(pid);
     }
 
     /** Returns the current state of a managed process. Throws an error if the caller does not control it. */
