@@ -39,7 +39,7 @@ neighbours() {
   local prefix node
   prefix=$(address '')
   for node in $(node_names) "n$console_host"; do
-    if is_machine "$node" || [[ " ${machines[*]} " == *" $node "* ]]; then continue; fi
+    if is_machine "$node" || [[ " ${machines[*]} " == *" $node "* ]]; then continue; fi # these have other addresses
     printf 'neigh replace %s dev eth0 nud permanent lladdr ' "$prefix${node#n}"
     hardware_address "${node#n}"
   done

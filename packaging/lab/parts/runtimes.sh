@@ -81,7 +81,7 @@ progress_of() { # NODE
 
 await_joined() {
   local node member started=$SECONDS shown=0 unseen progress former= moved=$SECONDS
-  for node in $(node_names); do
+  for node in $(node_names | sed -n "1,${small_lab_nodes}p; \$p" | uniq); do # an answer needs lists from all nodes
     while unseen=$(unseen_by "$node" | xargs) && [ -n "$unseen" ]; do
       check_alive
       progress=$node:$unseen:$(for member in $node $unseen; do progress_of "$member"; done)

@@ -60,9 +60,17 @@ final class Benches {
                     "drains, memory and CPU at rest with 256 and with 1,024 guests; takes 7 minutes",
                     nodes -> FullNodeBench.measure()),
             new NamedBench(
+                    "large",
+                    "100 real nodes with a console, and a rolling reboot of 8 of them; needs 17 GiB",
+                    nodes -> LargeLabBench.measure()),
+            new NamedBench(
                     "jobs",
                     "whole jobs: speed at a new home, the pause, and drains of small and of large jobs",
                     JobBench::measure),
+            new NamedBench(
+                    "job-files",
+                    "the pause of a job with 1 GiB in a scratch file, in /dev/shm or in a container",
+                    JobBench::files),
             new NamedBench(
                     "job-pause",
                     "the pauses of small jobs, for a comparison with another commit",
@@ -138,7 +146,7 @@ final class Benches {
     static final Set<String> COMPARED = Set.of("idle", "small-move", "calls", "big-move", "dicom");
 
     /** Names of the benches that need a build of the console. */
-    static final Set<String> WITH_CONSOLE = Set.of("commands", "console");
+    static final Set<String> WITH_CONSOLE = Set.of("commands", "console", "large");
 
     private Benches() {}
 

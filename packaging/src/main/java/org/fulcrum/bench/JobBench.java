@@ -55,13 +55,19 @@ final class JobBench {
         }
     }
 
+    static List<Measurement> files(NodeBenches nodes) throws IOException, InterruptedException {
+        try (Lab lab = Lab.up("bench-job-files", 3)) {
+            return afterWarmUp(lab).pausesWithFiles(nodes);
+        }
+    }
+
     static List<Measurement> measure(NodeBenches nodes) throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-jobs", 3)) {
             JobBench bench = afterWarmUp(lab);
             List<Measurement> rows = new ArrayList<>(bench.speeds());
             rows.add(bench.pause());
             rows.add(bench.pauseOfManyProcesses());
-            rows.addAll(bench.pausesWithFiles(nodes));
+
             rows.add(bench.drainOfLargeJobs(nodes));
             rows.add(bench.drain());
             return rows;
@@ -177,8 +183,8 @@ final class JobBench {
                 Map.entry("an open file in /dev/shm", "exec 5<>/dev/shm/large; " + fill + "&5"),
                 Map.entry(
                         "a container",
-                        "read -r < <(exec bwrap --unshare-user --dev-bind / / perl -e '$m = 1; $m x= " + LARGE_BYTES
-                                + "; $| = 1; print qq(\\n); sleep')"))) {
+                        "read -r < <(exec bwrap --cap-drop ALL --unshare-user --dev-bind / / perl -e '$m = 1; $m x= "
+                                + LARGE_BYTES + "; $| = 1; print qq(\\n); sleep')"))) {
             Path worker = start("n2", "files" + rows.size(), 1);
             double unusedPause = move(lab, id(worker), "n3"); // so no file stays at the first home
             double unusedSeconds = seconds(worker, place.getValue());

@@ -25,6 +25,9 @@ public final class Lab implements AutoCloseable {
     /** Timeout for commands of the lab itself. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    /** The script itself gives up sooner if the nodes make no progress. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(30);
+
     private static final Path LABS = Path.of("/var/lib/fulcrum-lab");
 
     private final Path checkout = Checkout.product();
@@ -148,7 +151,10 @@ public final class Lab implements AutoCloseable {
     /** Starts the lab. The lab ends with this JVM, even if {@link #close} is never called. */
     private Lab bringUp(List<String> words) {
         String owner = String.valueOf(ProcessHandle.current().pid());
-        script(Stream.concat(Stream.of("up", "--while", owner), words.stream()).toArray(String[]::new))
+        awaitResult(
+                        start(Stream.concat(Stream.of("up", "--while", owner), words.stream())
+                                .toList()),
+                        START_TIMEOUT)
                 .requireSuccess();
         LabLogs.ofThisJvm().noteStart(stateDirectory());
         return this;
