@@ -43,12 +43,13 @@ reboot.command=$state/bin/lab-reboot
 automation=$automation
 warm.up=${FULCRUM_LAB_WARM_UP:-yes}
 TEXT
-  if is_large; then echo speed=1 >>"$state/$1/node.properties"; fi # its busy nodes would measure each other
   # A virtual machine does not reach the power switch.
   is_machine "$1" || echo "fence.command=$state/bin/lab-fence \"\$1\"" >>"$state/$1/node.properties"
   if [ "${#sites[@]}" -gt 0 ]; then write_site "$(site_of "$1")" >>"$state/$1/node.properties"; fi
   printf '%s\n' "${FULCRUM_LAB_CONFIG:-}" >>"$state/$1/node.properties"
   printf '%s\n' "${configs[@]}" | sed -n "s/^$1: *//p" >>"$state/$1/node.properties"
+  # The nodes of a large lab are so busy that they would measure each other.
+  if is_large && ! grep -q '^speed=' "$state/$1/node.properties"; then echo speed=1 >>"$state/$1/node.properties"; fi
 }
 
 site_of() { # NODE

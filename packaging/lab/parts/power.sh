@@ -23,6 +23,7 @@ switch_off() { # NODE
   in_net "$(recall "$state/bridge")" ip link delete "to-$node" 2>/dev/null || true
   remove_groups_of "$node"
   touch "$state/$node/off"
+  rm -f "$state/$node/leaving"
   say "$node is off"
 }
 
@@ -38,6 +39,7 @@ has_rejoined() { # NODE
   has_started "$1" && seen=$(seen_by "$1" 2>/dev/null) || return 1
   for other in $(node_names); do
     if grep -qxF "$other" <<<"$seen" && [ "$asked" -ge "$small_lab_nodes" ]; then continue; fi
+    [ ! -e "$state/$other/leaving" ] || continue # it has said farewell, and waits for the lock of the lab
     [ "$(runtime_state "$other")" = running ] && [ "$(site_of "$other")" = "$(site_of "$1")" ] || continue
     grep -qxF "$other" <<<"$seen" && sees "$other" "$1" || return 1
     asked=$((asked + 1))
@@ -81,6 +83,7 @@ start_power_switch() {
   mkfifo -m 600 "$state/reboots"
   cat >"$state/bin/lab-reboot" <<TEXT
 #!/bin/sh
+touch "$state/\$(hostname)/leaving"
 hostname >"$state/reboots"
 TEXT
   cat >"$state/bin/lab-shutdown" <<TEXT
