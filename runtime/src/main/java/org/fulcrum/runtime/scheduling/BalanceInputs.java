@@ -43,8 +43,8 @@ public record BalanceInputs(
     }
 
     /**
-     * Returns the timing of an automatic move. Rounds need a further stop of the process, and double the cost of a
-     * small move. So memory that fits into a quarter of the wanted pause travels in the pause.
+     * Returns the timing of an automatic move. Rounds need a further stop of the process, which is a third of a small
+     * move. So memory that fits into a quarter of the wanted pause travels in the pause.
      */
     MoveTiming timingFor(long bytes, String to) {
         MoveLimits limits = parameters.get().limits();

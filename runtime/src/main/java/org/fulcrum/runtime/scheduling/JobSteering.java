@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class JobSteering {
     private static final Logger LOG = LoggerFactory.getLogger(JobSteering.class);
     private static final long MIN_INTERVAL_MILLIS = 800;
-    /** Min time between two rounds per measured process, so that a full node spends about 2 % of a core on them. */
+
+    /** Min time between two rounds per measured process, so that a full node measures less often. */
     private static final long MILLIS_PER_PROCESS = 5;
 
     /** If the node can only recommend moves, rounds are this many times as rare. */
@@ -49,9 +50,7 @@ public final class JobSteering {
     private final LongSupplier clockMillis;
     private final AtomicBoolean running = new AtomicBoolean();
     private final Map<String, JobActivity> activities = new HashMap<>();
-
     private volatile long nextRoundMillis;
-
     private volatile Optional<Recommendation> recommendation = Optional.empty();
 
     /**

@@ -14,7 +14,6 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
  * @param managed the reports of those of its processes that the node manages
  */
 record MeasuredJob(JobSteering.Candidate job, JobActivity activity, List<HomeReport> managed) {
-
     /** Returns whether all its processes are at home, and may move automatically. */
     boolean isMovable() {
         return first().isPresent()

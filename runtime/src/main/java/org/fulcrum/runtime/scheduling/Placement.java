@@ -325,11 +325,9 @@ public final class Placement implements AutoCloseable {
         String why = "is placed when it starts: " + reason;
         LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}", program.key(), to, why);
         MoveOrder.Motive motive = new MoveOrder.Motive(MoveCause.PLACEMENT, why, pace, process.cpuDemand());
-        CompletableFuture<?> unusedEnd = sender.send(
-                        process,
-                        to,
-                        motive,
-                        inputs.timingFor(ProcFs.privateBytes(program.key().pid()), to))
+        long bytes =
+                ProcFs.privateBytes(program.key().pid()) + inputs.estimates().missingFileBytes(program.key());
+        CompletableFuture<?> unusedEnd = sender.send(process, to, motive, inputs.timingFor(bytes, to))
                 .whenComplete((result, failed) -> moveEnded(program, process, to, result, failed));
     }
 

@@ -27,6 +27,7 @@ final class GroupContacts extends FD_ALL3 {
     private final Map<Address, Long> heardNanos = new ConcurrentHashMap<>();
     private volatile Layout layout = new Layout(Set.of(), List.of(), 0);
     private volatile Set<InetAddress> quietHosts = Set.of();
+    private volatile long quietNanos;
 
     private record Layout(Set<Address> members, List<Address> watchers, long sinceNanos) {}
 
@@ -87,10 +88,10 @@ final class GroupContacts extends FD_ALL3 {
             current.watchers.forEach(watcher -> sendHeartbeat(new EmptyMessage(watcher)));
             Set<InetAddress> hosts = hostsOf(current.members);
             hosts.removeAll(hostsOf(current.watchers));
+            quietNanos = System.nanoTime();
             quietHosts = hosts;
         } else {
             sendHeartbeat(new EmptyMessage().setFlag(Message.TransientFlag.DONT_LOOPBACK));
-            quietHosts = Set.of();
         }
     }
 
@@ -109,10 +110,11 @@ final class GroupContacts extends FD_ALL3 {
     }
 
     /**
-     * Returns whether a connection to a host may be silent, because the member there sends no heartbeats to this one.
+     * Returns whether a connection to a host may be silent, because the member there sends no heartbeats to this one,
+     * or only begins to.
      */
     boolean mayBeSilent(InetAddress host) {
-        return quietHosts.contains(host);
+        return quietHosts.contains(host) && System.nanoTime() - quietNanos < WATCHER_TIMEOUT.toNanos();
     }
 
     /**

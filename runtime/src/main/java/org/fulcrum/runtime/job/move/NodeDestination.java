@@ -130,7 +130,6 @@ public final class NodeDestination implements JobDestination {
 
     @Override
     public void receive(FrozenJob job, List<Relay> relays, LongConsumer progress) throws IOException {
-
         link.send(new JobMessage.Build(
                 isStaged, precopy.shared().complete(), precopy.scratch().complete()));
         job.writeTo(new ImageConnections(link, Objects.requireNonNull(pages).socket()), relays, progress);

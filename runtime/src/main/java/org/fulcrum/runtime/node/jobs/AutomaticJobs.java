@@ -15,7 +15,6 @@ import org.fulcrum.runtime.scheduling.JobSteering;
 
 /** The jobs of this node, as its balance sees them. */
 record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelease) implements JobSteering.Jobs {
-
     @Override
     public boolean canGoTo(String node) {
         return hasSameRelease.test(node);

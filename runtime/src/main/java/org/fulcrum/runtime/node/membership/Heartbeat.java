@@ -153,7 +153,7 @@ public final class Heartbeat implements AutoCloseable {
         mayRest = report.isEmpty()
                 && report.availability().isOpen()
                 && report.reading().demand() < ProcessView.MIN_DEMAND;
-        // In a small group, each member gets each report. Gossip and settings then only make up for lost messages.
+        // In a small site, each member gets each report. Gossip and settings then only make up for lost messages.
         boolean isComplete = !controlPlane.isSmallSite()
                 || repetition.isDue(List.of(viewChanges.get(), report.incarnation(), policy.snapshot()));
         if (isComplete || urgent) {
