@@ -56,7 +56,7 @@ class UpgradeTest {
     /** The old release refuses the keys that it does not know. */
     @BeforeEach
     void startOldRelease() throws IOException {
-        String oldKeys = Files.readString(oldRelease.resolve("docs/configuration.md"));
+        String oldKeys = Files.readString(oldRelease.resolve("docs").resolve("configuration.md"));
         for (String node : NODES) {
             Path config = stop(node).configFile();
             Files.write(

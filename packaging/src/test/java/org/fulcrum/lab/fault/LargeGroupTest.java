@@ -1,4 +1,4 @@
-package org.fulcrum.lab;
+package org.fulcrum.lab.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.NodeLink;
+import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
