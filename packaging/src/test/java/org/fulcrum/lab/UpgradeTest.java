@@ -56,13 +56,14 @@ class UpgradeTest {
     /** The old release refuses the keys that it does not know. */
     @BeforeEach
     void startOldRelease() throws IOException {
-        String oldKeys = Files.readString(oldRelease.resolve("docs").resolve("configuration.md"));
+        String oldKeys = Files.readString(
+                oldRelease.resolve("runtime/src/main/java/org/fulcrum/runtime/input/file/ConfigKeys.java"));
         for (String node : NODES) {
             Path config = stop(node).configFile();
             Files.write(
                     config,
                     Files.readAllLines(config).stream()
-                            .filter(line -> oldKeys.contains("`" + line.split("=", 2)[0] + "`"))
+                            .filter(line -> oldKeys.contains('"' + line.split("=", 2)[0] + '"'))
                             .toList());
         }
         lab.exec(
