@@ -268,9 +268,9 @@ main() {
     up) locked up "$@" ;;
     exec) enter "$@" ;;
     desk) desk "$@" ;;
-    off) locked switch_off "$@" ;;
-    on) locked switch_on "$@" ;;
-    shut-down) locked shut_down "$@" ;;
+    off) await_boot "$@"; locked switch_off "$@" ;;
+    on) locked switch_on "$@"; complete_boot "$@" ;;
+    shut-down) await_boot "$@"; locked shut_down "$@" ;;
     serve-reboots) serve_reboots ;;
     status) status "$@" ;;
     down) locked sweep ;;

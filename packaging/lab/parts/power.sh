@@ -23,7 +23,6 @@ switch_off() { # NODE
   in_net "$(recall "$state/bridge")" ip link delete "to-$node" 2>/dev/null || true
   remove_groups_of "$node"
   touch "$state/$node/off"
-  rm -f "$state/$node/leaving"
   say "$node is off"
 }
 
@@ -39,7 +38,6 @@ has_rejoined() { # NODE
   has_started "$1" && seen=$(seen_by "$1" 2>/dev/null) || return 1
   for other in $(node_names); do
     if grep -qxF "$other" <<<"$seen" && [ "$asked" -ge "$small_lab_nodes" ]; then continue; fi
-    [ ! -e "$state/$other/leaving" ] || continue # it has said farewell, and waits for the lock of the lab
     [ "$(runtime_state "$other")" = running ] && [ "$(site_of "$other")" = "$(site_of "$1")" ] || continue
     grep -qxF "$other" <<<"$seen" && sees "$other" "$1" || return 1
     asked=$((asked + 1))
@@ -47,8 +45,8 @@ has_rejoined() { # NODE
 }
 
 switch_on() { # NODE [--no-wait]
-  local node=${1:-} waits=yes
-  if [ "${2:-}" = --no-wait ]; then waits='' && set -- "$node"; fi
+  local node=${1:-}
+  if [ "${2:-}" = --no-wait ]; then set -- "$node"; fi
   require_switchable "$@"
   is_off "$node" || die 1 "$node is not off; run ./fulcrum lab off $node first"
   cat "$state/$node/runtime.log" >>"$state/$node/runtime.earlier.log"
@@ -57,7 +55,15 @@ switch_on() { # NODE [--no-wait]
   mv "$state/$node/off" "$state/$node/booting"
   boot_node "$node" "${node#n}"
   start_runtime "$node"
-  if starts_runtimes && [ -n "$waits" ]; then
+}
+
+# Exchanges the lock of the lab for that of the node. So other nodes can be switched while this one joins.
+complete_boot() { # NODE [--no-wait]
+  local node=$1
+  exec 8>"$state/$node/boot.lock"
+  flock 8
+  exec 9>&8 8>&-
+  if starts_runtimes && [ -z "${2:-}" ]; then
     until_deadline "$rejoin_seconds" has_rejoined "$node" || die 1 "$node has not joined after $rejoin_seconds s"
   fi
   rm "$state/$node/booting"
@@ -68,6 +74,8 @@ switch_on() { # NODE [--no-wait]
   fi
   say "$node is on"
 }
+
+await_boot() { [ ! -e "$state/${1:-}/boot.lock" ] || flock "$state/$1/boot.lock" true; } # NODE
 
 # Slurm's controller saves its state first. After a crash, it would start jobs again that have ended in its last seconds.
 shut_down() { # NODE
@@ -83,7 +91,6 @@ start_power_switch() {
   mkfifo -m 600 "$state/reboots"
   cat >"$state/bin/lab-reboot" <<TEXT
 #!/bin/sh
-touch "$state/\$(hostname)/leaving"
 hostname >"$state/reboots"
 TEXT
   cat >"$state/bin/lab-shutdown" <<TEXT

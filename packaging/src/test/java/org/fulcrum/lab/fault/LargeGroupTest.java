@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LargeGroupTest {
     private static final int NODES = 22;
+    private static final int WATCHERS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern VIEW = Pattern.compile(" sees (\\d+) members: \\[(.*)]");
 
@@ -79,7 +80,14 @@ class LargeGroupTest {
 
         Thread.sleep(Duration.ofSeconds(5)); // two members that connect to each other at once drop one connection
         Set<String> connections = connectionsOf(last);
-        Thread.sleep(Duration.ofSeconds(15));
+        assertTrue(
+                connections.stream()
+                                .map(line -> line.replaceAll(".* |:\\d+$", ""))
+                                .distinct()
+                                .count()
+                        > WATCHERS,
+                "only watchers are connected: " + connections);
+        Thread.sleep(Duration.ofSeconds(15)); // longer than the timeout of a connection to a watcher
         assertTrue(connectionsOf(last).containsAll(connections), "a silent connection was closed");
 
         NodeLink link = new NodeLink(lab, last);
@@ -89,10 +97,12 @@ class LargeGroupTest {
         link.restore();
         List<String> merged = awaitView(nodes);
 
-        List<NodeLink> watchers =
-                merged.stream().limit(3).map(node -> new NodeLink(lab, node)).toList();
+        List<NodeLink> watchers = merged.stream()
+                .limit(WATCHERS)
+                .map(node -> new NodeLink(lab, node))
+                .toList();
         watchers.forEach(NodeLink::cut);
-        awaitView(merged.subList(3, NODES));
+        awaitView(merged.subList(WATCHERS, NODES));
         watchers.forEach(NodeLink::restore);
         awaitView(nodes);
     }

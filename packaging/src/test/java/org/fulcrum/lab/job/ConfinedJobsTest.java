@@ -94,19 +94,19 @@ class ConfinedJobsTest {
             limitBandwidth(40);
             CompletableFuture<Lab.CommandResult> move = CompletableFuture.supplyAsync(
                     () -> job.migrate("n2"), task -> Thread.ofVirtual().start(task));
-            Waits.until(
-                    "pages arrive before the freeze",
-                    ScriptJob.TIMEOUT,
-                    () -> !KernelFeatures.has(KernelFeature.WRITE_TRACKING) || hasLargeAgent("n2"));
+            boolean hasRounds = KernelFeatures.has(KernelFeature.WRITE_TRACKING);
+            Waits.until("pages arrive before the freeze", ScriptJob.TIMEOUT, () -> !hasRounds || hasLargeAgent("n2"));
             Files.writeString(job.file("leave"), "");
             Waits.until("the program ends", ScriptJob.TIMEOUT, () -> Files.exists(job.file("left")));
-            assertFalse(move.isDone(), "the program has ended only after the move");
+            assertFalse(hasRounds && move.isDone(), "the program has ended only after the move");
             limitBandwidth(0);
             move.join().requireSuccess();
             job.moveTo("n3");
 
             assertEquals(0, job.finish().status(), () -> job.text("out"));
             assertEquals("4 all pages are right", job.text("out"));
+        } finally {
+            limitBandwidth(0);
         }
     }
 

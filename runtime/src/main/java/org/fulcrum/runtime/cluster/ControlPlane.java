@@ -49,7 +49,6 @@ public final class ControlPlane implements AutoCloseable {
     private static final int MAX_REPORT_REQUESTS_PER_SECOND = 64;
 
     private final String self;
-    private final boolean hasRelay;
 
     private final GossipListener listener;
     private final RateLimit duplicateNameLogLimit = new RateLimit(1, 60_000);
@@ -69,8 +68,9 @@ public final class ControlPlane implements AutoCloseable {
         this.self = settings.name();
 
         this.listener = listener;
-        this.hasRelay = settings.relay().isPresent();
-        this.directory = new MemberDirectory(settings.cluster(), hasRelay);
+
+        this.directory =
+                new MemberDirectory(settings.cluster(), settings.relay().isPresent());
         this.newsFilter = new NewsFilter(settings.cluster(), directory, attached);
         this.requests = new NodeRequests(self, settings.credentials(), directory, access, opener);
     }
@@ -230,7 +230,7 @@ public final class ControlPlane implements AutoCloseable {
 
     /** Returns whether each report reaches all members, and there is no other site. */
     public boolean isSmallSite() {
-        return !hasRelay && groupSize() <= FAN_OUT + 1;
+        return !directory.hasRelay() && groupSize() <= FAN_OUT + 1;
     }
 
     private void sendWithAutomation(List<Address> members, ControlMessage.StatusMessage status) {

@@ -90,9 +90,7 @@ public interface Engine {
     List<ProcessStatus> homeProcesses();
 
     /** Returns one of the {@link #homeProcesses}. */
-    default Optional<ProcessStatus> homeProcess(int pid) {
-        return homeProcesses().stream().filter(home -> home.key().pid() == pid).findFirst();
-    }
+    Optional<ProcessStatus> homeProcess(int pid);
 
     /** Returns the bodies that this node hosts. */
     List<GuestProcess> guests();

@@ -1,8 +1,10 @@
 package org.fulcrum.runtime.scheduling;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,6 +18,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Balance;
 import org.fulcrum.runtime.core.balance.Decision;
@@ -58,7 +61,9 @@ public final class JobSteering {
      */
     public record Candidate(String id, int firstPid, Set<Integer> members, boolean hasBestHome) {}
 
-    private record Choice(Decision decision, ProcessView view, Candidate job) {}
+    private record Option(Candidate job, ProcessView view) {}
+
+    private record Choice(Decision decision, Option option) {}
 
     /** The jobs of this node. */
     public interface Jobs {
@@ -134,8 +139,10 @@ public final class JobSteering {
                 + intervalMillis
                         * (candidates.stream().anyMatch(job -> isAllowed(job, parameters)) ? 1 : ADVICE_SLOWDOWN);
         activities.keySet().retainAll(candidates.stream().map(Candidate::id).collect(Collectors.toSet()));
+        Map<Integer, List<HomeReport>> reportsByPid =
+                own.homes().stream().collect(Collectors.groupingBy(HomeReport::pid));
         Map<Boolean, List<MeasuredJob>> byPermission = candidates.stream()
-                .map(job -> measure(job, own))
+                .map(job -> measure(job, reportsByPid))
                 .filter(job -> job.isMovable()
                         && job.needsItsHome()
                         && inputs.estimates().stayReason(job.job().id()).isEmpty())
@@ -153,7 +160,7 @@ public final class JobSteering {
                 ? Optional.empty()
                 : choose(here, parameters, byPermission.getOrDefault(false, List.of()))
                         .map(choice -> recommend(choice, parameters));
-        move.ifPresent(choice -> carryOut(choice.decision, choice.view));
+        move.ifPresent(choice -> carryOut(choice.decision, choice.option.view));
     }
 
     /** A job that needs more than one node gains only if its processes spread. */
@@ -173,11 +180,11 @@ public final class JobSteering {
     }
 
     private Optional<Choice> choose(NodeView here, Parameters parameters, List<MeasuredJob> movable) {
-        List<ProcessView> views = movable.stream().map(job -> job.viewOn(here)).toList();
-        List<String> ids = views.stream().map(ProcessView::id).toList();
+        Map<String, Option> optionsById = new LinkedHashMap<>();
+        movable.forEach(job -> optionsById.put(job.job().id(), new Option(job.job(), job.viewOn(here))));
         Situation situation = new Situation(
                 here,
-                views,
+                optionsById.values().stream().map(Option::view).toList(),
                 otherNodes(),
                 0,
                 inputs.partnerSites().rules(inputs.rows().get()),
@@ -185,20 +192,18 @@ public final class JobSteering {
         return Balance.decide(situation, parameters).stream()
                 .filter(decision -> JobAutomation.pays(decision, parameters))
                 .findFirst()
-                .map(decision -> new Choice(
-                        decision,
-                        views.get(ids.indexOf(decision.process())),
-                        movable.get(ids.indexOf(decision.process())).job()));
+                .map(decision -> new Choice(decision, Objects.requireNonNull(optionsById.get(decision.process()))));
     }
 
     private Recommendation recommend(Choice choice, Parameters parameters) {
         Decision decision = choice.decision;
+        Candidate job = choice.option.job;
         String settings = (parameters.automation().movesProcesses() ? "" : " automation=full")
-                + (parameters.jobMoves().allows(choice.job.hasBestHome)
+                + (parameters.jobMoves().allows(job.hasBestHome)
                         ? ""
-                        : choice.job.hasBestHome ? " jobMoves=best" : " jobMoves=all");
+                        : job.hasBestHome ? " jobMoves=best" : " jobMoves=all");
         return new Recommendation(
-                new ProcessKey(inputs.self(), choice.job.firstPid),
+                new ProcessKey(inputs.self(), job.firstPid),
                 decision.from(),
                 decision.to(),
                 Recommendation.WHOLE_JOB,
@@ -210,7 +215,7 @@ public final class JobSteering {
                         .toList());
     }
 
-    private MeasuredJob measure(Candidate job, NodeReport own) {
+    private MeasuredJob measure(Candidate job, Map<Integer, List<HomeReport>> reportsByPid) {
         Map<Integer, JobActivity.Sample> samples = new HashMap<>();
         job.members()
                 .forEach(pid -> ProcStat.of(pid)
@@ -220,8 +225,8 @@ public final class JobSteering {
         return new MeasuredJob(
                 job,
                 activity,
-                own.homes().stream()
-                        .filter(home -> job.members().contains(home.pid()))
+                job.members().stream()
+                        .flatMap(pid -> reportsByPid.getOrDefault(pid, List.of()).stream())
                         .toList());
     }
 

@@ -84,12 +84,12 @@ public final class Steering {
     public synchronized void runRound(NodeReport own) {
         thisNode = withoutLeaving(NodeViews.nodeView(own));
         // A closed node makes no decisions, and accepts no process.
-        boolean idle = own.homes().isEmpty() && own.guests().isEmpty()
+        boolean needsNoProcesses = own.homes().isEmpty() && own.guests().isEmpty()
                 || !own.availability().isOpen() && decisionListener.isEmpty();
-        boolean needsNoMembers = idle && !paceFeedback.hasPending() && decisionListener.isEmpty();
+        boolean needsNoMembers = needsNoProcesses && !paceFeedback.hasPending() && decisionListener.isEmpty();
         List<MemberTable.Row<NodeReport>> members =
                 needsNoMembers ? List.of() : inputs.rows().get();
-        processes = idle ? List.of() : localProcesses.list(own, members, inputs.estimates());
+        processes = needsNoProcesses ? List.of() : localProcesses.list(own, members, inputs.estimates());
         paceFeedback.evaluate(members);
         Parameters current = inputs.parameters().get();
         List<MemberTable.Row<NodeReport>> attached = inputs.partnerSites().attached(members);

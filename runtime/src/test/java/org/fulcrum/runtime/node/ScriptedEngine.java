@@ -155,6 +155,11 @@ public final class ScriptedEngine implements Engine {
     }
 
     @Override
+    public Optional<ProcessStatus> homeProcess(int pid) {
+        return homes.stream().filter(home -> home.key().pid() == pid).findFirst();
+    }
+
+    @Override
     public List<GuestProcess> guests() {
         return guests;
     }

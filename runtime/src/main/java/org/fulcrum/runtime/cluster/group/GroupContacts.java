@@ -2,7 +2,7 @@ package org.fulcrum.runtime.cluster.group;
 
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +28,7 @@ final class GroupContacts extends FD_ALL3 {
     private volatile Layout layout = new Layout(Set.of(), List.of(), 0);
     private volatile Set<InetAddress> quietHosts = Set.of();
     private volatile long quietNanos;
+    private volatile @Nullable Layout layoutOfQuietHosts;
 
     private record Layout(Set<Address> members, List<Address> watchers, long sinceNanos) {}
 
@@ -63,7 +64,7 @@ final class GroupContacts extends FD_ALL3 {
     /** The timeout of a member begins only when this member watches it. */
     @Override
     protected <T> boolean needsToBeSuspected(Address member, T heartbeats) {
-        if (reliesOnWatchers() && !layout.watchers.contains(member)) {
+        if (!layout.watchers.contains(member) && reliesOnWatchers()) {
             super.update(member, false, false);
         }
         return super.needsToBeSuspected(member, heartbeats);
@@ -86,10 +87,10 @@ final class GroupContacts extends FD_ALL3 {
         Layout current = layout;
         if (reliesOnWatchers()) {
             current.watchers.forEach(watcher -> sendHeartbeat(new EmptyMessage(watcher)));
-            Set<InetAddress> hosts = hostsOf(current.members);
-            hosts.removeAll(hostsOf(current.watchers));
             quietNanos = System.nanoTime();
-            quietHosts = hosts;
+            if (!current.equals(layoutOfQuietHosts)) {
+                findQuietHosts(current);
+            }
         } else {
             sendHeartbeat(new EmptyMessage().setFlag(Message.TransientFlag.DONT_LOOPBACK));
         }
@@ -99,14 +100,18 @@ final class GroupContacts extends FD_ALL3 {
         down_prot.down(message.putHeader(id, new HeartbeatHeader()));
     }
 
-    private Set<InetAddress> hostsOf(Collection<Address> some) {
-        Set<InetAddress> hosts = new HashSet<>();
-        for (Address member : some) {
+    /** The address of a new member may still be unknown. Then the next heartbeat searches again. */
+    private void findQuietHosts(Layout current) {
+        Map<Address, InetAddress> hosts = new HashMap<>();
+        for (Address member : current.members) {
             if (down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, member)) instanceof IpAddress address) {
-                hosts.add(address.getIpAddress());
+                hosts.put(member, address.getIpAddress());
             }
         }
-        return hosts;
+        Set<InetAddress> quiet = new HashSet<>(hosts.values());
+        current.watchers.forEach(watcher -> quiet.remove(hosts.get(watcher)));
+        quietHosts = quiet;
+        layoutOfQuietHosts = hosts.size() == current.members.size() ? current : null;
     }
 
     /**

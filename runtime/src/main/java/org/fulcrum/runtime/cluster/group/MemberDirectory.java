@@ -48,6 +48,11 @@ public final class MemberDirectory {
         this.hasRelay = relayed;
     }
 
+    /** Returns whether the member's group has a relay to other sites. */
+    public boolean hasRelay() {
+        return hasRelay;
+    }
+
     /** Returns the site of an address if that is another site; empty for a member of the local site. */
     public Optional<String> otherSite(Address address) {
         return address instanceof SiteUUID member

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.core.balance;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,8 +36,8 @@ final class DecisionRound {
     }
 
     /** Returns the processes that stay on the node according to the decisions so far. */
-    List<ProcessView> remaining() {
-        return List.copyOf(remainingById.values());
+    Collection<ProcessView> remaining() {
+        return Collections.unmodifiableCollection(remainingById.values());
     }
 
     /**

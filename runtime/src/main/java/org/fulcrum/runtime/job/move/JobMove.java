@@ -69,8 +69,9 @@ public final class JobMove {
     /** Carries out the move. {@code warnings} receives the warnings about a job that has left. */
     public MoveResult perform(Consumer<Reason> warnings) throws IOException, OperatorException {
         Verdict verdict = preflight.verdict(true, false);
-        if (!blockers(verdict.reasons()).isEmpty()) {
-            return new MoveResult.Refused(blockers(verdict.reasons()));
+        List<Reason> blockers = blockers(verdict.reasons());
+        if (!blockers.isEmpty()) {
+            return new MoveResult.Refused(blockers);
         }
         Handover handover = handovers.begin(firstRecord());
         MoveResult failure = attempt(handover);

@@ -6,7 +6,9 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Holder;
@@ -40,14 +42,14 @@ public final class NameSearch {
 
     private static final int MAX_SCRIPTS = 16;
 
-    private final List<String> directories;
+    private final Map<String, ByteSearch> searchByDirectory = new LinkedHashMap<>();
     private final PathNames names = new PathNames();
     private final NativeMemory chunk = new NativeMemory(CHUNK_BYTES + OVERLAP_BYTES);
     private long leftBytes = MAX_JOB_BYTES;
 
     /** Prepares a search for the paths below these directories. */
     public NameSearch(List<String> directories) {
-        this.directories = directories;
+        directories.forEach(directory -> searchByDirectory.put(directory, new ByteSearch(directory + "/")));
     }
 
     /** Searches the stack and the heap of each process, and then its smallest mappings. Returns all names so far. */
@@ -68,7 +70,7 @@ public final class NameSearch {
 
     private void addLink(String link) {
         String path = FileCalls.link(RUNTIME, link);
-        directories.forEach(directory -> names.addFrom(path, directory));
+        searchByDirectory.keySet().forEach(directory -> names.addFrom(path, directory));
     }
 
     private void searchMemory(int pid, int memory, long maxBytes) throws IOException {
@@ -115,13 +117,12 @@ public final class NameSearch {
             if (got <= 0) {
                 return;
             }
-            directories.forEach(directory -> searchChunk(got, directory));
+            searchByDirectory.forEach((directory, search) -> searchChunk(got, directory, search));
         }
     }
 
     /** Most memory contains no path, so only the surroundings of a match become a text. */
-    private void searchChunk(long bytes, String directory) {
-        ByteSearch search = new ByteSearch(directory + "/");
+    private void searchChunk(long bytes, String directory, ByteSearch search) {
         for (long at = search.firstIn(chunk, 0, bytes); at >= 0; at = search.firstIn(chunk, at + WINDOW_BYTES, bytes)) {
             long start = Math.max(0, at - OVERLAP_BYTES);
             long end = Math.min(bytes, at + WINDOW_BYTES + OVERLAP_BYTES);

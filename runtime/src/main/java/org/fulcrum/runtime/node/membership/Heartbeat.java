@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.cluster.ControlPlane;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.scheduling.PartnerSites;
@@ -54,6 +53,7 @@ public final class Heartbeat implements AutoCloseable {
     private final Consumer<NodeReport> reportListener;
     private final ListFetcher listFetcher;
     private final Repetition repetition = new Repetition(BEATS_PER_REPETITION);
+    private final Resting resting = new Resting();
     private final RandomGenerator random = RandomGenerator.getDefault();
     private final Semaphore earlyBeatRequests = new Semaphore(0);
     private final AtomicLong viewChanges = new AtomicLong();
@@ -61,7 +61,6 @@ public final class Heartbeat implements AutoCloseable {
     private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::run);
     private volatile boolean stopped;
 
-    private boolean mayRest;
     private long gapMillis = MIN_GAP_MILLIS;
     private long sequence;
     private long changes;
@@ -108,18 +107,18 @@ public final class Heartbeat implements AutoCloseable {
 
     private void run() {
         long nextNanos = System.nanoTime();
-        boolean hasRested = false;
+
         boolean isRequested = false;
         while (!stopped) {
             boolean isDue = System.nanoTime() - nextNanos >= 0;
             if (isDue) {
                 nextNanos = System.nanoTime() + periodNanos();
-                hasRested = !hasRested && mayRest && !isRequested && !clusterState.hasListeners();
             }
+            boolean rests = isDue && resting.skipsMeasurement(isRequested || clusterState.hasListeners());
             try {
                 // A large site needs the gossip of resting nodes, too.
-                if (!isDue || !hasRested || !controlPlane.isSmallSite()) {
-                    beat(isDue && !hasRested);
+                if (!rests || !controlPlane.isSmallSite()) {
+                    beat(isDue && !rests);
                 }
             } catch (RuntimeException failed) {
                 LOG.error(LogEvent.INTERNAL_ERROR, "heartbeat failed, the next one follows within 2 s", failed);
@@ -150,9 +149,7 @@ public final class Heartbeat implements AutoCloseable {
                 (report.homes().size() + report.guests().size()) * GAP_MILLIS_PER_PROCESS,
                 MIN_GAP_MILLIS,
                 PERIOD_MILLIS - JITTER_MILLIS);
-        mayRest = report.isEmpty()
-                && report.availability().isOpen()
-                && report.reading().demand() < ProcessView.MIN_DEMAND;
+        resting.note(report);
         // In a small site, each member gets each report. Gossip and settings then only make up for lost messages.
         boolean isComplete = !controlPlane.isSmallSite()
                 || repetition.isDue(List.of(viewChanges.get(), report.incarnation(), policy.snapshot()));

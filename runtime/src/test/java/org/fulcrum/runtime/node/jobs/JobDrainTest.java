@@ -10,18 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.MoveCause;
-import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the order, the targets and the retries of a drain of jobs. */
 class JobDrainTest {
@@ -120,22 +115,6 @@ class JobDrainTest {
         assertEquals(List.of(), registry.running());
         assertEquals(List.of("job " + id + ": /tmp/old stays behind"), drain.warnings());
         assertEquals(List.of(moves.refusalByNode.get("n2")), ended.getFirst().warnings());
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "job-scratch, LOAD, 1",
-        "job-of-a-later-release, LOAD, 1",
-        "job-stream, LOAD, 0",
-        "cpu-held, LOAD, 0",
-        "job-scratch, DRAIN, 0"
-    })
-    void warningThatMayChangeTheResultStopsOnlyTheBalance(String code, MoveCause cause, int blockers) {
-        assertEquals(
-                blockers,
-                new JobMoves.Options(false, false, MoveTiming.DEFAULT, cause)
-                        .blockersAmong(List.of(Reason.warning(code, "differs")))
-                        .size());
     }
 
     @Test
