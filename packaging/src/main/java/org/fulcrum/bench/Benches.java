@@ -48,7 +48,7 @@ final class Benches {
                     nodes -> ClusterBenches.join(nodes.effort())),
             new NamedBench(
                     "spread",
-                    "a job of long and short processes on six separate nodes (paper, Table 3); takes 16 minutes",
+                    "a job of long and short processes on six separate nodes (paper, Table 3); takes 8 minutes",
                     nodes -> ClusterBenches.spread(nodes.effort())),
             new NamedBench(
                     "pressure",
@@ -73,7 +73,7 @@ final class Benches {
                     JobBench::files),
             new NamedBench(
                     "job-pause",
-                    "the pauses of small jobs, for a comparison with another commit",
+                    "the pauses of jobs of 1, 8 and 128 small processes, compared with release 0.2",
                     nodes -> JobBench.pauses()),
             new NamedBench(
                     "images",
@@ -95,28 +95,24 @@ final class Benches {
                     nodes -> Sweeps.shortJobs(nodes.effort())),
             new NamedBench(
                     "sweep-long",
-                    "like sweep, with jobs of 1 to 5 minutes and --home best; takes 16 minutes",
-                    nodes -> Sweeps.longJobs()),
+                    "like sweep, with jobs of 1 to 5 minutes and --home best; takes 80 minutes",
+                    nodes -> Sweeps.longJobs(nodes.effort())),
             new NamedBench(
                     "mpi-moves",
-                    "messages between ranks that are moved at random; each message is checked (paper, section 3.2)",
-                    nodes -> MpiStorms.moves(nodes.effort())),
-            new NamedBench(
-                    "mpi-kills",
-                    "like mpi-moves, while runtimes of other nodes are killed",
-                    nodes -> MpiStorms.kills(nodes.effort())),
+                    "messages between ranks that are moved at random while runtimes die (paper, section 3.2)",
+                    nodes -> MpiStorms.measure(nodes.effort())),
             new NamedBench(
                     "mpi-answers",
                     "results of NetPIPE, hpcc and LAMMPS while all their ranks are moved",
                     nodes -> MpiAnswers.all()),
             new NamedBench(
                     "mpi-away",
-                    "computing kernels with 0 to 4 ranks on other nodes (paper, Table 1)",
-                    nodes -> MpiKernels.away(nodes.effort())),
+                    "LAMMPS and GROMACS with 0 to 4 ranks on other nodes (paper, Table 1)",
+                    nodes -> MpiTables.away(nodes.effort())),
             new NamedBench(
                     "mpi-trips",
-                    "computing kernels while one rank is moved to another node and back (paper, Table 2)",
-                    MpiKernels::trips),
+                    "LAMMPS and GROMACS while one rank is moved to another node and back (paper, Table 2)",
+                    MpiTables::trips),
             new NamedBench(
                     "mpi-pairs",
                     "latency and bandwidth between two ranks, compared with TCP and shared memory (paper, Fig. 1)",

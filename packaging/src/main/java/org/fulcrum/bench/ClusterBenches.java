@@ -61,25 +61,19 @@ final class ClusterBenches {
                 "manual")) {
             Probe.install(lab);
             long rounds = roundsFor(lab, effort.spreadSeconds());
-            double undivided = 0;
+            double unmoved = spread(lab, rounds, 1);
+            setAutomation(lab, "full");
             for (int parts : effort.spreadParts()) {
-                setAutomation(lab, "manual");
-                double unmoved = spread(lab, rounds, parts);
-                undivided = undivided == 0 ? unmoved : undivided;
-                setAutomation(lab, "full");
-                double moved = spread(lab, rounds, parts);
-                double optimal = undivided * (SHORT_WORK_RATIO + (1 - SHORT_WORK_RATIO) / parts);
-                String name = "uneven job, " + parts + " a core";
-                rows.add(row(name + ", it stays", unmoved, "1 a core", undivided));
-                rows.add(row(name + ", it moves", moved, "optimal", optimal));
+                rows.add(Measurement.withBaseline(
+                        "uneven job, " + parts + " per core",
+                        "s",
+                        new double[] {spread(lab, rounds, parts)},
+                        "optimal",
+                        new double[] {unmoved * (SHORT_WORK_RATIO + (1 - SHORT_WORK_RATIO) / parts)},
+                        Goal.atMost(1.05)));
             }
         }
         return rows;
-    }
-
-    private static Measurement row(String name, double seconds, String baselineName, double baseline) {
-        return Measurement.withBaseline(
-                name, "s", new double[] {seconds}, baselineName, new double[] {baseline}, Goal.atMost(1.05));
     }
 
     /** Returns how many rounds of the probe program take this many seconds on one node. */

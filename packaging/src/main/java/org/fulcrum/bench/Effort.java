@@ -10,6 +10,7 @@ import java.util.List;
  * @param bigMoves number of moves of a program with much memory
  * @param bigMoveMib memory of that program, in MiB
  * @param warmMoves number of moves of a small program
+ * @param startUpSeconds time after the warm-up in which the JVM of an idle node still compiles much, in seconds
  * @param idleSeconds duration of one measurement of an idle node, in seconds
  * @param joins number of times that a node joins the cluster
  * @param spreadSeconds duration of the long processes in the uneven job, in seconds
@@ -20,7 +21,7 @@ import java.util.List;
  * @param mpiMoves number of moves of ranks that exchange messages
  * @param mpiSeconds duration of one job with such ranks, in seconds
  * @param mpiRounds number of times that each job is timed; the jobs alternate
- * @param sweepRounds number of orders in which the short jobs of a sweep run
+ * @param sweepRounds number of orders in which the jobs of a sweep run
  */
 record Effort(
         int batches,
@@ -28,6 +29,7 @@ record Effort(
         int bigMoves,
         int bigMoveMib,
         int warmMoves,
+        int startUpSeconds,
         int idleSeconds,
         int joins,
         int spreadSeconds,
@@ -40,11 +42,13 @@ record Effort(
         int sweepRounds) {
     /** Repetitions for results that are published. */
     static final Effort FULL =
-            new Effort(40, 7, 5, 1024, 30, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 5);
+            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 5);
 
     /** Repetitions for quick checks during development. */
-    static final Effort QUICK = new Effort(12, 3, 2, 1024, 10, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1, 1);
+    static final Effort QUICK =
+            new Effort(12, 3, 2, 1024, 10, 0, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1, 1);
 
     /** Repetitions within one round of a comparison of two builds. */
-    static final Effort COMPARISON = new Effort(4, 3, 3, 256, 10, 2, 1, 60, List.of(1, 6), 1, 1_000_000, 50, 20, 1, 1);
+    static final Effort COMPARISON =
+            new Effort(4, 3, 3, 256, 10, 0, 2, 1, 60, List.of(1, 6), 1, 1_000_000, 50, 20, 1, 1);
 }

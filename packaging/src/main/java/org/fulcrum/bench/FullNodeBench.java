@@ -66,16 +66,11 @@ final class FullNodeBench {
                 figures.add(new Figure(
                         "drain of the home node", "s", crowd.drain("n1").toMillis() / 1e3, drainGoal));
                 Thread.sleep(SETTLING);
-                double homeSeconds = home.cpuSeconds();
-                double hostSeconds = host.cpuSeconds();
+                RuntimeUsage.Period ofHome = home.fromNow();
+                RuntimeUsage.Period ofHost = host.fromNow();
                 Thread.sleep(REST);
-                figures.add(new Figure(
-                        "host at rest, CPU", "% of a core", percent(host.cpuSeconds() - hostSeconds), Goal.none()));
-                figures.add(new Figure(
-                        "home node at rest, CPU",
-                        "% of a core",
-                        percent(home.cpuSeconds() - homeSeconds),
-                        Goal.none()));
+                figures.add(new Figure("host at rest, CPU", "% of a core", ofHost.percentOfCore(), Goal.none()));
+                figures.add(new Figure("home node at rest, CPU", "% of a core", ofHome.percentOfCore(), Goal.none()));
                 figures.add(
                         new Figure("host, added memory", "MB", (host.residentBytes() - hostBytes) / 1e6, memoryGoal));
                 figures.add(new Figure(
@@ -86,9 +81,5 @@ final class FullNodeBench {
                 return figures;
             }
         }
-    }
-
-    private static double percent(double cpuSeconds) {
-        return cpuSeconds / REST.toSeconds() * 100;
     }
 }

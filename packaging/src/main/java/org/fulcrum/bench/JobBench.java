@@ -9,12 +9,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 
 /** Measures whole jobs that get new homes. */
 final class JobBench {
+    private static final String OLD_RELEASE = "0.2";
     private static final int SAMPLES = 9;
 
     /** Many short samples, because the speed of a shared machine changes by more than the goal of 2 %. */
@@ -43,16 +44,29 @@ final class JobBench {
     }
 
     static List<Measurement> pauses() throws IOException, InterruptedException {
-        try (Lab lab = Lab.up("bench-job-pause", 3)) {
-            JobBench bench = afterWarmUp(lab);
-            double[][] millis = bench.pausesOfEightAndOne();
+        Path checkout = OtherBuild.ofRelease(OLD_RELEASE).build("runtime");
+        try (Lab lab = Lab.up("bench-job-pause", 3);
+                Lab oldLab = Checkout.withProduct(checkout, () -> Lab.up("bench-old", 3))) {
+            JobBench own = afterWarmUp(lab);
+            JobBench old = afterWarmUp(oldLab);
             return List.of(
-                    Measurement.withoutBaseline(
-                            "pause of a job of 8 small processes", "ms", new Samples(millis[0]), Goal.none()),
-                    Measurement.withoutBaseline(
-                            "pause of a job of one process", "ms", new Samples(millis[1]), Goal.none()),
-                    bench.pauseOfManyProcesses());
+                    own.pauseBeside(old, "one process", 1, 1),
+                    own.pauseBeside(old, "8 small processes", 8, 1),
+                    own.pauseBeside(old, "128 small processes", 128, 0.25));
         }
+    }
+
+    private Measurement pauseBeside(JobBench old, String size, int processes, double maxRatio) throws IOException {
+        String name = "of" + processes;
+        double[][] millis =
+                pausesInTurns(lab, id(start("n2", name, processes)), old.lab, old.id(old.start("n2", name, processes)));
+        return Measurement.withBaseline(
+                "pause of a job of " + size,
+                "ms",
+                millis[0],
+                "release " + OLD_RELEASE,
+                millis[1],
+                Goal.atMost(maxRatio));
     }
 
     static List<Measurement> files(NodeBenches nodes) throws IOException, InterruptedException {
@@ -66,7 +80,6 @@ final class JobBench {
             JobBench bench = afterWarmUp(lab);
             List<Measurement> rows = new ArrayList<>(bench.speeds());
             rows.add(bench.pause());
-            rows.add(bench.pauseOfManyProcesses());
 
             rows.add(bench.drainOfLargeJobs(nodes));
             rows.add(bench.drain());
@@ -142,7 +155,7 @@ final class JobBench {
     }
 
     private Measurement pause() throws IOException {
-        double[][] millis = pausesOfEightAndOne();
+        double[][] millis = pausesInTurns(lab, id(start("n2", "eight", 8)), lab, id(start("n2", "one", 1)));
         return Measurement.withBaseline(
                 "pause of a job of 8 small processes",
                 "ms",
@@ -152,26 +165,16 @@ final class JobBench {
                 Goal.atMost(4));
     }
 
-    private double[][] pausesOfEightAndOne() throws IOException {
-        String eight = id(start("n2", "eight", 8));
-        String one = id(start("n2", "one", 1));
+    /** Moves two jobs from n2 to n3 and back, in turns. */
+    private static double[][] pausesInTurns(Lab lab, String id, Lab otherLab, String otherId) {
         double[] values = new double[SAMPLES];
         double[] baseline = new double[SAMPLES];
         for (int i = 0; i < SAMPLES; i++) {
             String node = i % 2 == 0 ? "n3" : "n2";
-            values[i] = move(lab, eight, node);
-            baseline[i] = move(lab, one, node);
+            values[i] = move(lab, id, node);
+            baseline[i] = move(otherLab, otherId, node);
         }
         return new double[][] {values, baseline};
-    }
-
-    private Measurement pauseOfManyProcesses() throws IOException {
-        String id = id(start("n2", "many", 128));
-        Samples millis = new Samples(IntStream.range(0, 5)
-                .mapToDouble(i -> move(lab, id, i % 2 == 0 ? "n3" : "n2"))
-                .toArray());
-        lab.fulcrum("n1", "kill", id).requireSuccess();
-        return Measurement.withoutBaseline("pause of a job of 128 small processes", "ms", millis, Goal.none());
     }
 
     private List<Measurement> pausesWithFiles(NodeBenches nodes) throws IOException {

@@ -52,18 +52,12 @@ final class LargeLabBench {
     private static List<Measurement> atRest(Lab lab) throws IOException, InterruptedException {
         RuntimeUsage watcher = new RuntimeUsage(lab, "n1");
         RuntimeUsage other = new RuntimeUsage(lab, "n" + NODES / 2);
-        double watcherSeconds = watcher.cpuSeconds();
-        double otherSeconds = other.cpuSeconds();
+        RuntimeUsage.Period ofWatcher = watcher.fromNow();
+        RuntimeUsage.Period ofOther = other.fromNow();
         Thread.sleep(REST);
         return List.of(
-                row(
-                        "one of 100 nodes at rest, CPU",
-                        "% of a core",
-                        100 * (other.cpuSeconds() - otherSeconds) / REST.toSeconds()),
-                row(
-                        "their coordinator at rest, CPU",
-                        "% of a core",
-                        100 * (watcher.cpuSeconds() - watcherSeconds) / REST.toSeconds()),
+                row("one of 100 nodes at rest, CPU", "% of a core", ofOther.percentOfCore()),
+                row("their coordinator at rest, CPU", "% of a core", ofWatcher.percentOfCore()),
                 row("one of 100 nodes at rest, resident", "MB", other.residentBytes() / 1e6));
     }
 

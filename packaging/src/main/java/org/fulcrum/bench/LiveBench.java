@@ -246,9 +246,7 @@ final class LiveBench {
     }
 
     private void comparedWithOldRelease() throws IOException, InterruptedException {
-        Path checkout = OtherBuild.find(OLD_RELEASE)
-                .orElseThrow(() -> new IOException("this clone lacks the commit of release " + OLD_RELEASE))
-                .build("runtime");
+        Path checkout = OtherBuild.ofRelease(OLD_RELEASE).build("runtime");
         try (Lab old = Checkout.withProduct(checkout, () -> Lab.up("bench-old", 2))) {
             for (String node : List.of(HOME, TARGET)) {
                 new RuntimeUsage(old, node).awaitWarmUp();

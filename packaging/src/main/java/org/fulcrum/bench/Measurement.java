@@ -1,6 +1,7 @@
 package org.fulcrum.bench;
 
-import java.util.Locale;
+import java.math.BigDecimal;
+import java.math.MathContext;
 
 /**
  * Result of one measurement, alone or compared with a baseline.
@@ -50,7 +51,11 @@ record Measurement(
         public String toString() {
             return isNone()
                     ? ""
-                    : (isMax ? "≤ " : "≥ ") + String.format(Locale.ROOT, bound % 1 == 0 ? "%.0f" : "%s", bound);
+                    : (isMax ? "≤ " : "≥ ")
+                            + BigDecimal.valueOf(bound)
+                                    .round(new MathContext(4))
+                                    .stripTrailingZeros()
+                                    .toPlainString();
         }
     }
 

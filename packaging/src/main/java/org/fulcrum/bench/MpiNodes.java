@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,7 +36,6 @@ final class MpiNodes {
 
     private static final List<String> TCP = List.of("--mca", "btl", "tcp,self");
     private static final Pattern LAMMPS_SECONDS = Pattern.compile("Loop time of ([0-9.]+) on 2 procs");
-    private static final Pattern LAMMPS_RESULT = Pattern.compile("(?m)^ *\\d+(?: +-?[0-9.]+){5} *$");
     private static final Pattern LONGEST_WAIT = Pattern.compile("longest-millis=([0-9.]+) errors=0\n");
 
     private final Lab lab;
@@ -88,9 +86,10 @@ final class MpiNodes {
     }
 
     private List<Measurement> lammps() throws IOException {
-        List<String> program =
-                List.of("lmp", "-in", programs.resolve("melt.lammps").toString(), "-log", "none");
-        int rounds = effort.mpiRounds();
+        MpiApplication lammps = MpiApplication.lammps(12, 3000);
+        Files.copy(programs.resolve("melt.lammps"), directory.resolve("melt.lammps"));
+        List<String> program = lammps.words();
+        int rounds = effort.rounds();
         double[][] loopSeconds = new double[2][rounds];
         double[][] totalSeconds = new double[2][rounds];
         for (int round = 0; round < rounds; round++) {
@@ -100,7 +99,7 @@ final class MpiNodes {
             String plain = runWithoutFulcrum(program);
             totalSeconds[0][round] = (middle - start) / 1e9;
             totalSeconds[1][round] = (System.nanoTime() - middle) / 1e9;
-            if (lammpsResults(plain).isEmpty() || !lammpsResults(inParts).equals(lammpsResults(plain))) {
+            if (lammps.resultsIn(plain).isEmpty() || !lammps.resultsIn(inParts).equals(lammps.resultsIn(plain))) {
                 throw new IOException("LAMMPS has other results in a job network: " + inParts + "; without: " + plain);
             }
             loopSeconds[0][round] = number(LAMMPS_SECONDS, inParts);
@@ -117,10 +116,6 @@ final class MpiNodes {
                         WITHOUT_FULCRUM,
                         totalSeconds[1],
                         Goal.none()));
-    }
-
-    private static List<String> lammpsResults(String text) {
-        return LAMMPS_RESULT.matcher(text).results().map(MatchResult::group).toList();
     }
 
     private List<Measurement> tcp() throws IOException {

@@ -2,7 +2,6 @@ package org.fulcrum.bench;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,50 +22,33 @@ final class MpiStorms {
     private static final int PARALLEL_MOVES = 2;
     private static final long SEED = 20_261_201;
     private static final long MIN_MESSAGES = 10_000_000;
-    private static final List<String> HOMES = List.of("n1", "n2", "n3");
+    private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");
 
     /** Nodes on which no rank is started. Ranks come there only by moves. */
     private static final List<String> HOSTS = List.of("n4", "n5");
 
     private final Lab lab;
     private final Effort effort;
-    private final List<String> nodes;
+
     private long messages;
     private long errors;
     private double seconds;
     private int moves;
     private int kills;
 
-    private MpiStorms(Lab lab, Effort effort, List<String> nodes) {
+    private MpiStorms(Lab lab, Effort effort) {
         this.lab = lab;
         this.effort = effort;
-        this.nodes = nodes;
-    }
-
-    /** Moves ranks while all runtimes keep running. */
-    static List<Measurement> moves(Effort effort) throws IOException, InterruptedException {
-        try (Lab lab = Lab.up("bench-mpi", HOMES.size())) {
-            return new MpiStorms(lab, effort, HOMES).measure("moved");
-        }
     }
 
     /** Moves ranks, and also kills runtimes. Only runtimes of nodes that all ranks have left are killed. */
-    static List<Measurement> kills(Effort effort) throws IOException, InterruptedException {
-        List<String> nodes = new ArrayList<>(HOMES);
-        nodes.addAll(HOSTS);
-        try (Lab lab = Lab.up("bench-mpi", nodes.size())) {
-            MpiStorms storms = new MpiStorms(lab, effort, nodes);
-            List<Measurement> rows = new ArrayList<>(storms.measure("moved while runtimes die"));
-            rows.add(Measurement.withoutBaseline(
-                    "exchange, runtimes killed",
-                    "times",
-                    new Samples(storms.kills),
-                    Goal.atLeast(storms.moves / 100.0)));
-            return rows;
+    static List<Measurement> measure(Effort effort) throws IOException, InterruptedException {
+        try (Lab lab = Lab.up("bench-mpi", NODES.size())) {
+            return new MpiStorms(lab, effort).measure();
         }
     }
 
-    private List<Measurement> measure(String condition) throws IOException, InterruptedException {
+    private List<Measurement> measure() throws IOException, InterruptedException {
         MpiPrograms.compile(lab.stateDirectory().resolve("mpi"));
         run(SEED, false);
         double unmovedRate = messages / seconds;
@@ -76,7 +58,7 @@ final class MpiStorms {
             run(seed, true);
             System.err.printf("bench: %d moves, %d messages, %d errors, %d kills%n", moves, messages, errors, kills);
         }
-        String name = "exchange, " + condition;
+        String name = "exchange between moved ranks";
         return List.of(
                 Measurement.withoutBaseline(name + ", errors", "of " + messages, new Samples(errors), Goal.atMost(0)),
                 Measurement.withoutBaseline(
@@ -87,7 +69,12 @@ final class MpiStorms {
                         new double[] {messages / seconds},
                         "not moved",
                         new double[] {unmovedRate},
-                        Goal.none()));
+                        Goal.none()),
+                Measurement.withoutBaseline(
+                        name + ", killed runtimes",
+                        "times",
+                        new Samples(kills),
+                        Goal.atLeast(effort.mpiMoves() / 100.0)));
     }
 
     /** Runs one job of the program {@code exchange}, and adds its counters to the totals. */
@@ -105,7 +92,7 @@ final class MpiStorms {
                 String.valueOf(effort.mpiSeconds()),
                 "--seed",
                 String.valueOf(seed));
-        MpiJob job = new MpiJob(lab, nodes, TIMEOUT, program, words);
+        MpiJob job = new MpiJob(lab, NODES, TIMEOUT, program, words);
         if (moved) {
             Thread killer = Thread.ofPlatform().start(() -> killRuntimes(job));
             job.moveInParallel(seed, PARALLEL_MOVES, () -> true);
@@ -138,14 +125,14 @@ final class MpiStorms {
 
     /** Empties one node after the other, then kills and restarts the runtime of that node. */
     private void killRuntimes(MpiJob job) {
-        for (int i = 0; nodes.containsAll(HOSTS) && !job.hasEnded(); i++) {
+        for (int i = 0; !job.hasEnded(); i++) {
             String victim = HOSTS.get(i % HOSTS.size());
             job.setExcluded(victim, true);
             lab.fulcrum("n1", "drain", victim, "--reason", "bench", "--wait").requireSuccess();
             NodeRuntime runtime = new NodeRuntime(lab, victim);
             runtime.kill();
             runtime.awaitEnd();
-            runtime.start(nodes.stream().filter(n -> !n.equals(victim)).toArray(String[]::new));
+            runtime.start(NODES.stream().filter(n -> !n.equals(victim)).toArray(String[]::new));
             lab.fulcrum("n1", "undrain", victim).requireSuccess();
             job.setExcluded(victim, false);
             kills++;

@@ -66,13 +66,14 @@ final class NodeBenches {
     List<Measurement> idle() throws IOException, InterruptedException {
         awaitWarmUp();
         RuntimeUsage runtime = new RuntimeUsage(lab, HOME);
+        Thread.sleep(Duration.ofSeconds(effort.startUpSeconds()));
         double[] percent = new double[3];
         for (int i = 0; i < percent.length; i++) {
-            double before = runtime.cpuSeconds();
+            RuntimeUsage.Period period = runtime.fromNow();
             long start = System.nanoTime();
             turn.pass(); // two idle labs are measured at the same time
             Thread.sleep(Duration.ofSeconds(effort.idleSeconds()).minusNanos(System.nanoTime() - start));
-            percent[i] = (runtime.cpuSeconds() - before) / ((System.nanoTime() - start) / 1e9) * 100;
+            percent[i] = period.percentOfCore();
         }
         return List.of(
                 Measurement.withoutBaseline(

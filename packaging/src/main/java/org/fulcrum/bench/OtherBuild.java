@@ -23,6 +23,11 @@ record OtherBuild(String revision, String commit) {
                 : Optional.empty();
     }
 
+    /** Returns the commit of a release that is a baseline. */
+    static OtherBuild ofRelease(String number) throws IOException {
+        return find(number).orElseThrow(() -> new IOException("this clone lacks the commit of release " + number));
+    }
+
     /**
      * Builds a Maven module of the commit and its dependencies, unless they are in the cache.
      *

@@ -42,6 +42,22 @@ final class RuntimeUsage {
         return Probe.cpuSeconds(pid);
     }
 
+    /** The use of the processor since a moment. */
+    final class Period {
+        private final double startSeconds = cpuSeconds();
+        private final long startNanos = System.nanoTime();
+
+        private Period() throws IOException {}
+
+        double percentOfCore() throws IOException {
+            return 100 * (cpuSeconds() - startSeconds) / ((System.nanoTime() - startNanos) / 1e9);
+        }
+    }
+
+    Period fromNow() throws IOException {
+        return new Period();
+    }
+
     double residentBytes() {
         return Double.parseDouble(ProcFs.status(pid, "VmRSS").orElseThrow().replaceAll("[^0-9]", "")) * 1024;
     }

@@ -41,15 +41,16 @@ final class SweepLab implements AutoCloseable {
      *
      * @param output standard output of all jobs, in a fixed order
      * @param jobSeconds the processor time of the jobs themselves
-     * @param secondsByJob this time for each job; empty with Fulcrum, because the shell that starts a job does not see
-     *     its time on other nodes
      */
-    record Run(Timeline timeline, String output, double jobSeconds, List<Double> secondsByJob) {
+    record Run(Timeline timeline, String output, double jobSeconds) {
         /** Returns the jobs' part of the capacity, in percent. The speed of the machine does not change it. */
         double use() {
             return timeline.percentOf(jobSeconds);
         }
     }
+
+    /** A sweep with GNU parallel, where the shell of each job also sees the processor time of this job. */
+    record Baseline(Run run, List<Double> secondsByJob) {}
 
     SweepLab() throws IOException, InterruptedException {
         Path script = Checkout.own().resolve("packaging/bench/sweep-job.sh");
@@ -72,20 +73,21 @@ final class SweepLab implements AutoCloseable {
         Timeline timeline = run(jobs, """
     while read -r job; do n=$((n + 1)); fulcrum run %s -- ./job $job >out.$n </dev/null & all+=" $!"; done <jobs
     for pid in $all; do wait $pid; done""".formatted(options));
-        return new Run(timeline, takeOutput(), timeline.used().jobs(), List.of());
+        return new Run(timeline, takeOutput(), timeline.used().jobs());
     }
 
     /** Runs the jobs with GNU parallel, two per node at a time. The jobs on n1 need no ssh. */
-    Run withParallel(List<String> jobs) throws IOException, InterruptedException {
+    Baseline withParallel(List<String> jobs) throws IOException, InterruptedException {
         Timeline timeline = run(
                 jobs,
                 "PARALLEL_HOME=$PWD parallel --ssh '%s' -S 2/:,2/n2,2/n3 --colsep ' ' 'cd %s; ./job {1} {2} >out.{#} && times >time.{#}' <jobs"
                         .formatted(ssh.command(), directory));
         List<Double> seconds = processorSeconds(jobs.size());
-        return new Run(
-                timeline,
-                takeOutput(),
-                seconds.stream().mapToDouble(Double::doubleValue).sum(),
+        return new Baseline(
+                new Run(
+                        timeline,
+                        takeOutput(),
+                        seconds.stream().mapToDouble(Double::doubleValue).sum()),
                 seconds);
     }
 

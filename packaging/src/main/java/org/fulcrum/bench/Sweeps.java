@@ -86,19 +86,21 @@ final class Sweeps {
     private Sweeps() {}
 
     static List<Measurement> shortJobs(Effort effort) throws IOException, InterruptedException {
-        Sweeps sweeps = new Sweeps();
-
-        for (JobSet jobs : List.of(MIXED, OTHER)) {
-            for (int round = 1; round <= effort.sweepRounds(); round++) {
-                sweeps.compare(jobs, round, List.of(Way.values()));
-            }
-        }
-        return sweeps.measurements();
+        return measure(effort, List.of(MIXED, OTHER), List.of(Way.values()));
     }
 
-    static List<Measurement> longJobs() throws IOException, InterruptedException {
+    static List<Measurement> longJobs(Effort effort) throws IOException, InterruptedException {
+        return measure(effort, List.of(LONG), List.of(Way.BEST_HOME));
+    }
+
+    private static List<Measurement> measure(Effort effort, List<JobSet> sets, List<Way> ways)
+            throws IOException, InterruptedException {
         Sweeps sweeps = new Sweeps();
-        sweeps.compare(LONG, 1, List.of(Way.BEST_HOME));
+        for (JobSet jobs : sets) {
+            for (int round = 1; round <= effort.sweepRounds(); round++) {
+                sweeps.compare(jobs, round, ways);
+            }
+        }
         return sweeps.measurements();
     }
 
@@ -141,9 +143,10 @@ final class Sweeps {
         SequencedMap<String, Timeline> timelines = new LinkedHashMap<>();
         try (SweepLab lab = new SweepLab()) {
             List<String> jobs = arguments(lab, set, round);
-            SweepLab.Run parallel = lab.withParallel(jobs);
+            SweepLab.Baseline withParallel = lab.withParallel(jobs);
+            SweepLab.Run parallel = withParallel.run();
             timelines.put(PARALLEL, parallel.timeline());
-            double bestShare = shareWithScriptsAtHome(jobs, parallel.secondsByJob());
+            double bestShare = shareWithScriptsAtHome(jobs, withParallel.secondsByJob());
             for (Way way : ways) {
                 SweepLab.Run run = lab.withFulcrum(jobs, way.options, way.jobMoves);
                 if (!run.output().equals(parallel.output())) {
