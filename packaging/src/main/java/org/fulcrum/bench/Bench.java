@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.fulcrum.bench.Alternation.Turn;
+import org.fulcrum.bench.chart.HeadlineCharts;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,8 @@ public final class Bench {
             Measures Fulcrum on this machine, in a separate lab of two nodes. Most values are compared with a baseline,
             which is measured in the same run and between the same nodes. Prints a table and writes the results to
             packaging/bench/results. The benches from "calls-loaded" on have their own files there. The file "latest"
-            has the results of all other benches, and is written only if all of them have run.
+            has the results of all other benches, and is written only if all of them have run. The charts in docs/figures
+                follow the files.
 
               --only NAME   run only this bench; can be repeated, and the word --only can be omitted
               --quick       use fewer repetitions, and do not write the results to files
@@ -154,6 +156,9 @@ public final class Bench {
         }
         if (complete && benches.containsAll(Benches.BASIC) && writesResults()) {
             Results.write(results, "latest", measurements);
+        }
+        if (writesResults()) {
+            HeadlineCharts.write(Checkout.own());
         }
         measurements.addAll(separateMeasurements);
         RunConditions conditions = RunConditions.now();

@@ -1,0 +1,96 @@
+package org.fulcrum.bench.chart;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalDouble;
+
+/** Horizontal bars on one scale that begins at 0. Texts must contain no markup. */
+record BarChart(String title, List<Bar> bars) {
+    private static final int LABEL_WIDTH = 340;
+    private static final int BAR_WIDTH = 360;
+    private static final int VALUE_WIDTH = 130;
+    private static final int TITLE_HEIGHT = 32;
+    private static final int ROW_HEIGHT = 22;
+    private static final int GAP = 8;
+
+    /** Who has measured a figure. */
+    enum Source {
+        FULCRUM("#4f86c6"),
+        OTHER("#b4bcc6");
+
+        private final String color;
+
+        Source(String color) {
+            this.color = color;
+        }
+    }
+
+    record Bar(String label, double value, Source source, OptionalDouble goal) {
+        double extent() {
+            return Math.max(value, goal.orElse(0));
+        }
+    }
+
+    String svg() {
+        double pixelsPerUnit =
+                BAR_WIDTH / bars.stream().mapToDouble(Bar::extent).max().orElseThrow();
+        StringBuilder svg = new StringBuilder(String.format(
+                Locale.ROOT,
+                "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' font-family='sans-serif' font-size='12'>\n",
+                LABEL_WIDTH + BAR_WIDTH + VALUE_WIDTH,
+                TITLE_HEIGHT + bars.size() * ROW_HEIGHT + GAP));
+        svg.append("<rect width='100%' height='100%' fill='white'/>\n");
+        svg.append(String.format(
+                Locale.ROOT, "<text x='%d' y='20' font-size='13' font-weight='bold'>%s</text>\n", GAP, title));
+        for (int i = 0; i < bars.size(); i++) {
+            svg.append(row(bars.get(i), TITLE_HEIGHT + i * ROW_HEIGHT, pixelsPerUnit));
+        }
+        return svg.append("</svg>\n").toString();
+    }
+
+    private static String row(Bar bar, int top, double pixelsPerUnit) {
+        int textLine = top + ROW_HEIGHT / 2 + GAP / 2;
+        String goalMark = "";
+        String goalText = "";
+        if (bar.goal.isPresent()) {
+            goalMark = String.format(
+                    Locale.ROOT,
+                    "<path d='M%.1f %dv%d' stroke='#1f2328' stroke-width='2'/>\n",
+                    LABEL_WIDTH + bar.goal.getAsDouble() * pixelsPerUnit,
+                    top + 1,
+                    ROW_HEIGHT - 2);
+            goalText = "<tspan fill='#59636e'>, goal " + number(bar.goal.getAsDouble()) + "</tspan>";
+        }
+        return String.format(
+                        Locale.ROOT,
+                        "<text x='%d' y='%d' text-anchor='end'>%s</text>\n",
+                        LABEL_WIDTH - GAP,
+                        textLine,
+                        bar.label)
+                + String.format(
+                        Locale.ROOT,
+                        "<rect x='%d' y='%d' width='%.1f' height='%d' fill='%s'/>\n",
+                        LABEL_WIDTH,
+                        top + GAP / 2,
+                        bar.value * pixelsPerUnit,
+                        ROW_HEIGHT - GAP,
+                        bar.source.color)
+                + goalMark
+                + String.format(
+                        Locale.ROOT,
+                        "<text x='%.1f' y='%d'>%s%s</text>\n",
+                        LABEL_WIDTH + bar.extent() * pixelsPerUnit + GAP,
+                        textLine,
+                        number(bar.value),
+                        goalText);
+    }
+
+    private static String number(double value) {
+        return BigDecimal.valueOf(value)
+                .round(new MathContext(3))
+                .stripTrailingZeros()
+                .toPlainString();
+    }
+}

@@ -1,0 +1,51 @@
+package org.fulcrum.bench.chart;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.stream.Stream;
+
+/**
+ * A row of a result file.
+ *
+ * @param file name of the file, without its ending
+ * @param ratio 0 if the row has no baseline
+ * @param wanted the goal, such as "≤ 1.1"; empty if there is none
+ */
+public record StoredRow(String file, String name, double value, double ratio, String wanted, boolean isMet) {
+    /** Reads all result files of a checkout. */
+    public static List<StoredRow> allIn(Path checkout) throws IOException {
+        List<StoredRow> rows = new ArrayList<>();
+        try (Stream<Path> files = Files.list(checkout.resolve("packaging/bench/results"))) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".json"))
+                    .sorted()
+                    .toList()) {
+                String name = String.valueOf(file.getFileName()).replace(".json", "");
+                JsonParser.parseString(Files.readString(file))
+                        .getAsJsonObject()
+                        .getAsJsonArray("measurements")
+                        .forEach(row -> rows.add(of(name, row.getAsJsonObject())));
+            }
+        }
+        return rows;
+    }
+
+    private static StoredRow of(String file, JsonObject row) {
+        return new StoredRow(
+                file,
+                row.get("name").getAsString(),
+                row.get("value").getAsDouble(),
+                row.has("ratio") ? row.get("ratio").getAsDouble() : 0,
+                row.get("wanted").getAsString(),
+                row.get("met").getAsBoolean());
+    }
+
+    OptionalDouble goal() {
+        return wanted.isEmpty() ? OptionalDouble.empty() : OptionalDouble.of(Double.parseDouble(wanted.substring(2)));
+    }
+}
