@@ -51,8 +51,9 @@ fi </dev/null
 setsid ${FULCRUM_LAB_NODE_COMMAND:-"${state%/*}/bin/fulcrum" node} --config "$state/node.properties" \
   >"$state/runtime.log" 2>&1 </dev/null &
 echo $! >"$state/runtime.pid"
-# The kernel shares the processors between sessions (sched(7)). The first nodes of a large lab watch all others.
-[ ! -e "$state/watcher" ] || (sleep 1 && echo -10 >"/proc/$!/autogroup") || true
+# The kernel shares the processors between sessions (sched(7)). In a large lab, the first nodes watch all others, and a
+# node that boots again must connect to them in time.
+[ ! -e "$state/favoured" ] || (sleep 1 && echo -10 >"/proc/$!/autogroup") || true
 status=0
 wait $! || status=$?
 echo "$status" >"$state/runtime.exit"

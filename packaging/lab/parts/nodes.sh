@@ -158,7 +158,7 @@ make_node() { # NODE NUMBER
   fi
   mkdir "$state/$node"
   mkfifo "$state/$node/start"
-  if is_large && [ "$number" -le 4 ]; then touch "$state/$node/watcher"; fi
+  if is_large && [ "$number" -le 4 ]; then touch "$state/$node/favoured"; fi
   write_properties "$node" "$number"
   boot_node "$node" "$number"
 }

@@ -29,18 +29,21 @@ switch_off() { # NODE
 # Reads the whole list first. In a pipe, grep would end at its match, and the writer would then fail.
 sees() { grep -qxF "$2" <<<"$(seen_by "$1" 2>/dev/null)"; } # NODE OTHER
 
-# True if a node has data from all running nodes of its site, and these have data from the node. In a large lab, only
-# the first of them are asked. Other sites may never receive data from the node: gateways report only open nodes, and
-# only to attached sites.
+# True if a node has data from all running nodes of its site, and these have data from the node. Other sites may never
+# receive data from the node: gateways report only open nodes, and only to attached sites. In a large lab, such a question
+# makes a node connect to all others, so a view with another member is enough.
 has_rejoined() { # NODE
-  local other seen asked=0
+  local other seen
   if runtime_exit "$1" >/dev/null; then die 1 "the runtime of $1 has ended; see $state/$1/runtime.log"; fi
-  has_started "$1" && seen=$(seen_by "$1" 2>/dev/null) || return 1
+  has_started "$1" || return 1
+  if is_large; then
+    grep -q ' sees [0-9]* members: .*,' "$state/$1/runtime.log"
+    return
+  fi
+  seen=$(seen_by "$1" 2>/dev/null) || return 1
   for other in $(node_names); do
-    if grep -qxF "$other" <<<"$seen" && [ "$asked" -ge "$small_lab_nodes" ]; then continue; fi
     [ "$(runtime_state "$other")" = running ] && [ "$(site_of "$other")" = "$(site_of "$1")" ] || continue
     grep -qxF "$other" <<<"$seen" && sees "$other" "$1" || return 1
-    asked=$((asked + 1))
   done
 }
 
@@ -53,6 +56,7 @@ switch_on() { # NODE [--no-wait]
   : >"$state/$node/runtime.log"
   rm -f "$state/$node"/{ready,runtime.exit}
   mv "$state/$node/off" "$state/$node/booting"
+  if is_large; then touch "$state/$node/favoured"; fi
   boot_node "$node" "${node#n}"
   start_runtime "$node"
 }

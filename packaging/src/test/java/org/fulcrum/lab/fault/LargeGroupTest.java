@@ -1,5 +1,6 @@
 package org.fulcrum.lab.fault;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -96,6 +97,7 @@ class LargeGroupTest {
         awaitView(List.of(last));
         link.restore();
         List<String> merged = awaitView(nodes);
+        assertEquals(nodes, merged, "the member that returns must come last");
 
         List<NodeLink> watchers = merged.stream()
                 .limit(WATCHERS)
