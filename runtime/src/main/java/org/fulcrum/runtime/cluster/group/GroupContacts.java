@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -21,16 +22,25 @@ import org.jspecify.annotations.Nullable;
 
 /** The failure detection of the group, with the {@link Watchers} of a large group. Thread-safe. */
 final class GroupContacts extends FD_ALL3 {
-    /** After this silence of all watchers, a member exchanges heartbeats with everybody. */
-    private static final Duration WATCHER_TIMEOUT = Duration.ofSeconds(5);
 
     private final Map<Address, Long> heardNanos = new ConcurrentHashMap<>();
-    private volatile Layout layout = new Layout(Set.of(), List.of(), 0);
-    private volatile Set<InetAddress> quietHosts = Set.of();
-    private volatile long quietNanos;
-    private volatile @Nullable Layout layoutOfQuietHosts;
+    private volatile Layout layout = new Layout(List.of(), List.of(), 0);
+    private volatile QuietHosts quietHosts = new QuietHosts(Set.of(), null, 0);
 
-    private record Layout(Set<Address> members, List<Address> watchers, long sinceNanos) {}
+    private record Layout(List<Address> view, Set<Address> members, List<Address> watchers, long sinceNanos) {
+        Layout(List<Address> view, List<Address> watchers, long sinceNanos) {
+            this(view, Set.copyOf(view), watchers, sinceNanos);
+        }
+    }
+
+    /**
+     * The hosts of the members that are no watchers.
+     *
+     * @param layout null if the address of a member was still unknown
+     * @param confirmedNanos the last time at which this member did not need their heartbeats
+     */
+    private record QuietHosts(
+            Set<InetAddress> hosts, @Nullable Layout layout, long confirmedNanos) {}
 
     GroupContacts() {
         id = ClassConfigurator.getProtocolId(FD_ALL3.class); // the number of the headers on the wire
@@ -40,7 +50,7 @@ final class GroupContacts extends FD_ALL3 {
 
     @Override
     protected void handleViewChange(View view) {
-        layout = new Layout(Set.copyOf(view.getMembers()), Watchers.of(view.getMembers()), System.nanoTime());
+        layout = new Layout(view.getMembers(), Watchers.of(view.getMembers()), System.nanoTime());
         heardNanos.keySet().retainAll(layout.members);
         super.handleViewChange(view);
     }
@@ -54,17 +64,31 @@ final class GroupContacts extends FD_ALL3 {
         }
     }
 
-    /** Returns whether this member exchanges heartbeats only with the watchers. */
+    /** Returns the members with which this member exchanges heartbeats; empty if it does so with all. */
+    Optional<List<Address>> watchersInCharge() {
+        return watchersInCharge(layout);
+    }
+
+    private Optional<List<Address>> watchersInCharge(Layout current) {
+        if (current.watchers.isEmpty()) {
+            return Optional.empty();
+        }
+        long ageNanos = System.nanoTime() - current.sinceNanos;
+        List<Address> partners = Watchers.partnersOf(
+                local_addr, current.view, (member, time) -> ageNanos < time.toNanos() || hasHeard(member, time));
+        return partners.size() < current.view.size() ? Optional.of(partners) : Optional.empty();
+    }
+
+    /** Returns whether the three watchers of the view are enough for this member. */
     boolean reliesOnWatchers() {
         Layout current = layout;
-        boolean isNew = System.nanoTime() - current.sinceNanos < WATCHER_TIMEOUT.toNanos();
-        return Watchers.serve(current.watchers, local_addr, watcher -> isNew || hasHeard(watcher, WATCHER_TIMEOUT));
+        return watchersInCharge(current).filter(current.watchers::equals).isPresent();
     }
 
     /** The timeout of a member begins only when this member watches it. */
     @Override
     protected <T> boolean needsToBeSuspected(Address member, T heartbeats) {
-        if (!layout.watchers.contains(member) && reliesOnWatchers()) {
+        if (watchersInCharge().filter(watchers -> !watchers.contains(member)).isPresent()) {
             super.update(member, false, false);
         }
         return super.needsToBeSuspected(member, heartbeats);
@@ -85,12 +109,13 @@ final class GroupContacts extends FD_ALL3 {
 
     private void sendHeartbeats() {
         Layout current = layout;
-        if (reliesOnWatchers()) {
-            current.watchers.forEach(watcher -> sendHeartbeat(new EmptyMessage(watcher)));
-            quietNanos = System.nanoTime();
-            if (!current.equals(layoutOfQuietHosts)) {
-                findQuietHosts(current);
-            }
+        Optional<List<Address>> watchers = watchersInCharge(current);
+        if (watchers.isPresent()) {
+            watchers.get().forEach(watcher -> sendHeartbeat(new EmptyMessage(watcher)));
+            QuietHosts known = quietHosts;
+            quietHosts = current.equals(known.layout)
+                    ? new QuietHosts(known.hosts, current, System.nanoTime())
+                    : findQuietHosts(current);
         } else {
             sendHeartbeat(new EmptyMessage().setFlag(Message.TransientFlag.DONT_LOOPBACK));
         }
@@ -101,7 +126,7 @@ final class GroupContacts extends FD_ALL3 {
     }
 
     /** The address of a new member may still be unknown. Then the next heartbeat searches again. */
-    private void findQuietHosts(Layout current) {
+    private QuietHosts findQuietHosts(Layout current) {
         Map<Address, InetAddress> hosts = new HashMap<>();
         for (Address member : current.members) {
             if (down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, member)) instanceof IpAddress address) {
@@ -110,8 +135,7 @@ final class GroupContacts extends FD_ALL3 {
         }
         Set<InetAddress> quiet = new HashSet<>(hosts.values());
         current.watchers.forEach(watcher -> quiet.remove(hosts.get(watcher)));
-        quietHosts = quiet;
-        layoutOfQuietHosts = hosts.size() == current.members.size() ? current : null;
+        return new QuietHosts(quiet, hosts.size() == current.members.size() ? current : null, System.nanoTime());
     }
 
     /**
@@ -119,7 +143,8 @@ final class GroupContacts extends FD_ALL3 {
      * or only begins to.
      */
     boolean mayBeSilent(InetAddress host) {
-        return quietHosts.contains(host) && System.nanoTime() - quietNanos < WATCHER_TIMEOUT.toNanos();
+        QuietHosts quiet = quietHosts;
+        return quiet.hosts.contains(host) && System.nanoTime() - quiet.confirmedNanos < Watchers.TIMEOUT.toNanos();
     }
 
     /**
@@ -131,7 +156,8 @@ final class GroupContacts extends FD_ALL3 {
         return hasHeard(member, time)
                 || current.members.contains(member)
                         && !current.watchers.contains(member)
-                        && Watchers.serve(current.watchers, local_addr, watcher -> hasHeard(watcher, time));
+                        && !current.watchers.contains(local_addr)
+                        && current.watchers.stream().anyMatch(watcher -> hasHeard(watcher, time));
     }
 
     private boolean hasHeard(Address member, Duration time) {

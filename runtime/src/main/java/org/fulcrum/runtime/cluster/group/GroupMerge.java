@@ -1,10 +1,13 @@
 package org.fulcrum.runtime.cluster.group;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.cluster.message.RateLimit;
 import org.jgroups.Address;
+import org.jgroups.EmptyMessage;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
 import org.jgroups.ViewId;
@@ -32,10 +35,6 @@ final class GroupMerge extends MERGE3 {
         max_interval = 10_000;
     }
 
-    /**
-     * An announcement costs three messages per member. So the members that rely on watchers together announce only as
-     * often as one.
-     */
     @Override
     protected synchronized void startInfoSender() {
         if (!isInfoSenderRunning()) {
@@ -43,15 +42,27 @@ final class GroupMerge extends MERGE3 {
                     new InfoSender() {
                         @Override
                         public void run() {
-                            View current = view;
-                            if (current != null
-                                    && (!contacts.reliesOnWatchers()
-                                            || ThreadLocalRandom.current().nextInt(current.size()) == 0)) {
-                                super.run();
-                            }
+                            announce();
                         }
                     },
                     false);
+        }
+    }
+
+    /**
+     * An announcement to all costs three messages per member. So the members that rely on watchers together announce
+     * only as often as one. If a member no longer hears the watchers, they may have removed it, so it informs them.
+     */
+    private void announce() {
+        View current = view;
+        if (current == null) {
+            return;
+        }
+        Optional<List<Address>> watchers = contacts.watchersInCharge();
+        if (watchers.isEmpty() || ThreadLocalRandom.current().nextInt(current.size()) == 0) {
+            sendInfo();
+        } else if (!contacts.reliesOnWatchers()) {
+            watchers.get().forEach(watcher -> down_prot.down(new EmptyMessage(watcher).putHeader(id, createInfo())));
         }
     }
 

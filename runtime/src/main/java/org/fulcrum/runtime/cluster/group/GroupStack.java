@@ -93,7 +93,8 @@ final class GroupStack {
         GroupContacts contacts = new GroupContacts();
         channel.getProtocolStack().getTransport().setSocketFactory(new GroupSockets(tls, contacts::mayBeSilent));
         insertAbove(channel, TCPPING.class, new GroupMerge(contacts));
-        insertAbove(channel, GroupMerge.class, contacts);
+        insertAbove(channel, GroupMerge.class, new MergeCheck());
+        insertAbove(channel, MergeCheck.class, contacts);
         return channel;
     }
 

@@ -1,7 +1,8 @@
 package org.fulcrum.runtime.cluster.group;
 
+import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.jgroups.Address;
 
@@ -13,6 +14,9 @@ import org.jgroups.Address;
 final class Watchers {
     /** Max number of members of a small group. */
     static final int SMALL_GROUP = 16;
+
+    /** After each such time without a sign of life from a watcher, a member turns to twice as many members. */
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final int COUNT = 3;
 
@@ -29,10 +33,22 @@ final class Watchers {
     }
 
     /**
-     * Returns whether a member may rely on the watchers. If all of them are silent, it must find out for itself who is
-     * left.
+     * Returns the members of a large group with which a member exchanges heartbeats. If the watchers are silent, the
+     * next members in the view help them. Turning to everybody at once would overload a group that is only slow.
+     *
+     * @param isHeard tests whether a member has given a sign of life within a time
      */
-    static boolean serve(List<Address> watchers, Address member, Predicate<Address> isHeard) {
-        return !watchers.contains(member) && watchers.stream().anyMatch(isHeard);
+    static List<Address> partnersOf(Address member, List<Address> view, BiPredicate<Address, Duration> isHeard) {
+        for (int step = 0; COUNT << step < view.size(); step++) {
+            List<Address> oldest = view.subList(0, COUNT << step);
+            if (oldest.contains(member)) {
+                break;
+            }
+            Duration time = TIMEOUT.multipliedBy(step + 1);
+            if (oldest.stream().anyMatch(watcher -> isHeard.test(watcher, time))) {
+                return oldest;
+            }
+        }
+        return view;
     }
 }

@@ -1,8 +1,6 @@
 package org.fulcrum.runtime.cluster.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +27,34 @@ class WatchersTest {
         assertEquals(List.of(), Watchers.of(large));
     }
 
+    /** Returns the number of partners of a member, if the oldest members have been silent for a time. */
+    private static int partners(int index, int silentMembers, int silentSeconds) {
+        List<Address> view = view(100);
+        return Watchers.partnersOf(
+                        view.get(index),
+                        view,
+                        (member, time) -> view.indexOf(member) >= silentMembers || time.toSeconds() > silentSeconds)
+                .size();
+    }
+
     @Test
     void memberReliesOnTheWatchersWhileItHearsOneOfThem() {
-        List<Address> view = view(20);
-        List<Address> watchers = Watchers.of(view);
+        assertEquals(3, partners(99, 2, 60));
+        assertEquals(100, partners(1, 0, 0));
+    }
 
-        assertTrue(Watchers.serve(watchers, view.getLast(), view.get(2)::equals));
-        assertFalse(Watchers.serve(watchers, view.getLast(), view.get(3)::equals));
-        assertFalse(Watchers.serve(watchers, view.get(1), _ -> true));
+    @Test
+    void silenceDoublesThePartnersUntilOneIsHeard() {
+        assertEquals(3, partners(99, 99, 4));
+        assertEquals(6, partners(99, 99, 5));
+        assertEquals(12, partners(99, 99, 10));
+        assertEquals(100, partners(99, 99, 30));
+        assertEquals(12, partners(99, 8, 60));
+    }
+
+    @Test
+    void onlyTheNextMembersTurnToEverybodyWhenTheWatchersAreSilent() {
+        assertEquals(100, partners(5, 3, 5));
+        assertEquals(6, partners(6, 3, 5));
     }
 }

@@ -1,0 +1,58 @@
+package org.fulcrum.runtime.cluster.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jgroups.Address;
+import org.jgroups.Event;
+import org.jgroups.View;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.ProtocolStack;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class MergeCheckTest {
+    private final View large = view(100);
+    private final View single = view(1);
+    private final List<Event> merges = new ArrayList<>();
+    private final MergeCheck check = new MergeCheck();
+    private final GMS membership = new GMS() {
+        @Override
+        public @Nullable Object up(Event event) {
+            merges.add(event);
+            return null;
+        }
+    };
+
+    private static View view(int size) {
+        List<Address> members =
+                Stream.<Address>generate(NodeAddress::create).limit(size).toList();
+        return new View(members.getFirst(), 1, members);
+    }
+
+    @BeforeEach
+    void connectProtocols() {
+        new ProtocolStack().addProtocol(check).addProtocol(membership);
+    }
+
+    @Test
+    void mergeDoesNotStartWithoutTheViewOfEachCoordinator() {
+        check.up(new Event(
+                Event.MERGE,
+                Map.of(single.getCoord(), single, large.getMembers().get(1), large)));
+
+        assertEquals(List.of(), merges);
+    }
+
+    @Test
+    void singleMemberGivesALargeGroupMoreTime() {
+        check.up(new Event(Event.MERGE, Map.of(single.getCoord(), single, large.getCoord(), large)));
+
+        assertEquals(1, merges.size());
+        assertEquals(20_000, membership.getMergeTimeout());
+    }
+}
