@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.fulcrum.bench.Alternation.Turn;
 import org.fulcrum.bench.chart.HeadlineCharts;
+import org.fulcrum.bench.chart.StoredRow;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ public final class Bench {
     private static final Duration COMPARISON_TIME = Duration.ofSeconds(570);
 
     private final Set<String> selected = new LinkedHashSet<>();
-    private final Path results = Checkout.own().resolve("packaging/bench/results");
+    private final Path results = StoredRow.directoryIn(Checkout.own());
     private final List<Measurement> measurements = new ArrayList<>();
     private final List<Measurement> separateMeasurements = new ArrayList<>();
     private final List<String> configs = new ArrayList<>();
@@ -157,12 +158,13 @@ public final class Bench {
         if (complete && benches.containsAll(Benches.BASIC) && writesResults()) {
             Results.write(results, "latest", measurements);
         }
-        if (writesResults()) {
-            HeadlineCharts.write(Checkout.own());
-        }
+
         measurements.addAll(separateMeasurements);
         RunConditions conditions = RunConditions.now();
         System.out.println(json ? Results.json(measurements, conditions) : Results.table(measurements, conditions));
+        if (writesResults()) {
+            HeadlineCharts.write(Checkout.own());
+        }
         return complete && measurements.stream().allMatch(Measurement::isGoalMet) ? 0 : 1;
     }
 

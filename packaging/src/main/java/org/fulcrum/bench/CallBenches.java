@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.bench.Alternation.Turn;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
 
 /** Measures the system calls of programs that are away, in a lab of two nodes. Not thread-safe. */

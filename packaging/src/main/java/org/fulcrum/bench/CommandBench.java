@@ -2,7 +2,7 @@ package org.fulcrum.bench;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;

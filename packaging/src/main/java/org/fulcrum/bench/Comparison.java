@@ -84,7 +84,7 @@ final class Comparison {
             try (Lab lab = Lab.up(labName, 2, Map.of(), configs)) {
                 NodeBenches nodes = new NodeBenches(lab, Effort.COMPARISON, turn);
                 turn.pass();
-                nodes.awaitWarmUp();
+                RuntimeUsage.awaitWarmUp(lab);
                 List<Measurement> rows = new ArrayList<>();
                 for (NamedBench named : benches) {
                     turn.pass();

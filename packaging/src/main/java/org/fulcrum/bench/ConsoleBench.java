@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Crowd;
 import org.fulcrum.lab.Lab;
 
@@ -55,8 +55,7 @@ final class FullNodeBench {
         try (Lab lab = Lab.up("bench-full", 2)) {
             RuntimeUsage home = new RuntimeUsage(lab, "n1");
             RuntimeUsage host = new RuntimeUsage(lab, "n2");
-            home.awaitWarmUp();
-            host.awaitWarmUp();
+            RuntimeUsage.awaitWarmUp(lab);
             double homeBytes = home.residentBytes();
             double hostBytes = host.residentBytes();
             try (Crowd crowd = new Crowd(lab, programs)) {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.runtime.linux.proc.KernelText;
@@ -45,9 +45,7 @@ final class ImageBench {
 
     static List<Measurement> measure() throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-images", 2)) {
-            for (String node : List.of("n1", "n2")) {
-                new RuntimeUsage(lab, node).awaitWarmUp();
-            }
+            RuntimeUsage.awaitWarmUp(lab);
             ImageBench bench = new ImageBench(lab);
             return Stream.concat(bench.hibernation().stream(), bench.pool().stream())
                     .toList();

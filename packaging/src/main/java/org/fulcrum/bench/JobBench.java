@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 
@@ -37,9 +37,7 @@ final class JobBench {
     }
 
     private static JobBench afterWarmUp(Lab lab) throws IOException, InterruptedException {
-        for (String node : List.of("n1", "n2", "n3")) {
-            new RuntimeUsage(lab, node).awaitWarmUp();
-        }
+        RuntimeUsage.awaitWarmUp(lab);
         return new JobBench(lab);
     }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 
@@ -41,6 +41,9 @@ final class LargeLabBench {
                 }
                 System.err.println("bench: the picture of the console is " + picture);
                 rows.add(row("rolling reboot of 8 of 100 nodes, with a console", "s", reboot(lab)));
+                if (!console.isAlive()) {
+                    throw new IOException("the console has ended during the reboot; see " + picture + ".log");
+                }
             } finally {
                 console.descendants().forEach(ProcessHandle::destroy);
                 console.destroy();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
@@ -50,7 +50,7 @@ final class LiveBench {
     }
 
     static List<Measurement> measure(NodeBenches nodes) throws IOException, InterruptedException {
-        nodes.awaitWarmUp();
+        RuntimeUsage.awaitWarmUp(nodes.lab());
         Programs.compile(LabNode.of(nodes.lab(), HOME), "writer");
         LiveBench bench = new LiveBench(nodes);
         bench.comparedWithStream();
@@ -248,9 +248,7 @@ final class LiveBench {
     private void comparedWithOldRelease() throws IOException, InterruptedException {
         Path checkout = OtherBuild.ofRelease(OLD_RELEASE).build("runtime");
         try (Lab old = Checkout.withProduct(checkout, () -> Lab.up("bench-old", 2))) {
-            for (String node : List.of(HOME, TARGET)) {
-                new RuntimeUsage(old, node).awaitWarmUp();
-            }
+            RuntimeUsage.awaitWarmUp(old);
             Programs.compile(LabNode.of(old, HOME), "writer");
             compare("pause of a small program", old, each -> pauses(each, "0 0"), 0.25);
             compare("pause with 256 threads", old, each -> pauses(each, "0 0 threads=256"), 0.2);

@@ -1,7 +1,6 @@
 package org.fulcrum.bench;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
+import org.fulcrum.bench.chart.Goal;
 
 /**
  * Result of one measurement, alone or compared with a baseline.
@@ -17,48 +16,6 @@ import java.math.MathContext;
  */
 record Measurement(
         String name, String unit, double value, String baselineName, double baseline, Samples goalSamples, Goal goal) {
-    /**
-     * Limit for a result.
-     *
-     * @param bound the limit
-     * @param isMax true if the limit is a max, false if it is a min
-     */
-    record Goal(double bound, boolean isMax) {
-        /** Returns a goal for results of at most {@code bound}. */
-        static Goal atMost(double bound) {
-            return new Goal(bound, true);
-        }
-
-        /** Returns a goal for results of at least {@code bound}. */
-        static Goal atLeast(double bound) {
-            return new Goal(bound, false);
-        }
-
-        /** Returns a goal that each result meets, for measurements without a limit. */
-        static Goal none() {
-            return new Goal(Double.POSITIVE_INFINITY, true);
-        }
-
-        boolean isNone() {
-            return bound == Double.POSITIVE_INFINITY;
-        }
-
-        boolean isMetBy(double x) {
-            return isMax ? x <= bound : x >= bound;
-        }
-
-        @Override
-        public String toString() {
-            return isNone()
-                    ? ""
-                    : (isMax ? "≤ " : "≥ ")
-                            + BigDecimal.valueOf(bound)
-                                    .round(new MathContext(4))
-                                    .stripTrailingZeros()
-                                    .toPlainString();
-        }
-    }
-
     /** Creates a measurement without a baseline. */
     static Measurement withoutBaseline(String name, String unit, Samples values, Goal goal) {
         return new Measurement(name, unit, values.median(), "", 0, values, goal);

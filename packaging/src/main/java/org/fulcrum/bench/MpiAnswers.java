@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.MpiJob;
 import org.fulcrum.lab.MpiPrograms;
@@ -22,22 +22,24 @@ final class MpiAnswers {
     private static final int MAX_MOVES = 20;
 
     private static final long SEED = 20_261_202;
-    private static final String FOUR_SLOTS = "n1:2,n2,n3";
+    private static final List<String> FOUR_SLOTS = List.of("n1", "n1", "n2", "n3");
 
     private MpiAnswers() {}
 
     static List<Measurement> all() throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-mpi", 3)) {
             MpiPrograms.compile(MpiApplication.directory(lab));
-            List<Measurement> rows = new ArrayList<>(compare(lab, MpiApplication.NETPIPE, "n1,n2", 2));
-            rows.addAll(compare(lab, MpiApplication.HPCC, FOUR_SLOTS, 4));
-            rows.addAll(compare(lab, MpiApplication.lammps(12, 3000), FOUR_SLOTS, 4));
+            List<Measurement> rows = new ArrayList<>(compare(lab, MpiApplication.NETPIPE, List.of("n1", "n2")));
+            rows.addAll(compare(lab, MpiApplication.HPCC, FOUR_SLOTS));
+            rows.addAll(compare(lab, MpiApplication.lammps(12, 3000), FOUR_SLOTS));
             return rows;
         }
     }
 
-    private static List<Measurement> compare(Lab lab, MpiApplication program, String hosts, int ranks)
+    private static List<Measurement> compare(Lab lab, MpiApplication program, List<String> slots)
             throws IOException, InterruptedException {
+        String hosts = String.join(",", slots);
+        int ranks = slots.size();
         long start = System.nanoTime();
         List<String> unmovedResults = program.awaitResults(lab, program.start(lab, hosts));
         double unmovedSeconds = (System.nanoTime() - start) / 1e9;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
 
 /** Measures MPI jobs with a job network. Each job has two ranks, which start on n1 and n2. */
@@ -58,9 +58,7 @@ final class MpiNodes {
     static List<Measurement> measure(Effort effort) throws IOException, InterruptedException {
         List<Measurement> rows = new ArrayList<>();
         try (Lab lab = Lab.up("bench-mpi-nodes", 3)) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                new RuntimeUsage(lab, node).awaitWarmUp();
-            }
+            RuntimeUsage.awaitWarmUp(lab);
             MpiNodes bench = new MpiNodes(lab, effort);
             rows.addAll(bench.lammps());
             rows.addAll(bench.tcp());

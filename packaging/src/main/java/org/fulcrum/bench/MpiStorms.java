@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.MpiJob;
@@ -49,7 +49,7 @@ final class MpiStorms {
     }
 
     private List<Measurement> measure() throws IOException, InterruptedException {
-        MpiPrograms.compile(lab.stateDirectory().resolve("mpi"));
+        MpiPrograms.compile(MpiApplication.directory(lab));
         run(SEED, false);
         double unmovedRate = messages / seconds;
         messages = 0;
@@ -71,15 +71,12 @@ final class MpiStorms {
                         new double[] {unmovedRate},
                         Goal.none()),
                 Measurement.withoutBaseline(
-                        name + ", killed runtimes",
-                        "times",
-                        new Samples(kills),
-                        Goal.atLeast(effort.mpiMoves() / 100.0)));
+                        name + ", killed runtimes", "times", new Samples(kills), Goal.atLeast(moves / 100.0)));
     }
 
     /** Runs one job of the program {@code exchange}, and adds its counters to the totals. */
     private void run(long seed, boolean moved) throws IOException, InterruptedException {
-        String program = lab.stateDirectory().resolve("mpi/exchange").toString();
+        String program = MpiApplication.directory(lab).resolve("exchange").toString();
         List<String> words = List.of(
                 "--host",
                 "n1:2,n2,n3",

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.MpiJob;
 import org.fulcrum.lab.MpiPrograms;
@@ -39,7 +39,7 @@ final class MpiTables {
     private static void prepare(Lab lab) throws IOException, InterruptedException {
         MpiPrograms.compile(MpiApplication.directory(lab));
         MpiApplication.prepareWater(lab);
-        new RuntimeUsage(lab, "n1").awaitWarmUp();
+        RuntimeUsage.awaitWarmUp(lab);
     }
 
     /** Table 1: directly after the start, 0 to 4 ranks are moved to other nodes. */
@@ -57,9 +57,9 @@ final class MpiTables {
     private List<Measurement> away(int rounds) throws IOException, InterruptedException {
         double[][] seconds = new double[RANKS + 1][rounds];
         for (int round = 0; round < rounds; round++) {
-            for (int moved = 0; moved <= RANKS; moved++) {
-                int count = moved;
-                seconds[moved][round] = run(job -> {
+            for (int turn = 0; turn <= RANKS; turn++) {
+                int count = (turn + 2 * round) % (RANKS + 1); // another order in each round, because machines drift
+                seconds[count][round] = run(job -> {
                     List<JsonObject> ranks = job.ranks();
                     for (int i = 0; i < count; i++) {
                         JsonObject unusedCost = move(job, ranks.get(i), "n" + (RANKS + 1 + i));

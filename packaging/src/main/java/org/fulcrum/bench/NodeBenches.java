@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.fulcrum.bench.Alternation.Turn;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
 
 /**
@@ -64,7 +64,7 @@ final class NodeBenches {
 
     /** Measures the memory and the CPU time that an idle node uses. */
     List<Measurement> idle() throws IOException, InterruptedException {
-        awaitWarmUp();
+        RuntimeUsage.awaitWarmUp(lab);
         RuntimeUsage runtime = new RuntimeUsage(lab, HOME);
         Thread.sleep(Duration.ofSeconds(effort.startUpSeconds()));
         double[] percent = new double[3];
@@ -83,20 +83,11 @@ final class NodeBenches {
     }
 
     /**
-     * Waits until both runtimes have finished their warm-up, at most 60 s. So the warm-up does not affect the results.
-     */
-    void awaitWarmUp() throws IOException, InterruptedException {
-        for (String node : List.of(HOME, TARGET)) {
-            new RuntimeUsage(lab, node).awaitWarmUp();
-        }
-    }
-
-    /**
      * Measures how long a small program is frozen during a move: the first move after the node's start, and later
      * moves.
      */
     List<Measurement> smallMove() throws IOException, InterruptedException {
-        awaitWarmUp();
+        RuntimeUsage.awaitWarmUp(lab);
         try (Probe probe = Probe.managed(lab, HOME, "hold " + SMALL_BYTES)) {
             probe.line();
             probe.move(TARGET);

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
 
 /**
@@ -66,9 +66,7 @@ final class ProtectBench {
 
     static List<Measurement> measure() throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-protect", 3)) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                new RuntimeUsage(lab, node).awaitWarmUp();
-            }
+            RuntimeUsage.awaitWarmUp(lab);
             ProtectBench bench = new ProtectBench(lab);
             List<Measurement> results = new ArrayList<>();
             for (Workload workload : WORKLOADS) {

@@ -11,26 +11,26 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 final class RuntimeUsage {
     private static final long WARM_UP_NANOS = 60_000_000_000L;
 
-    private final Lab lab;
-    private final String node;
     private final int pid;
 
     /** Finds the runtime, which is the java process among the children of the node's first process. */
     RuntimeUsage(Lab lab, String node) throws IOException {
-        this.lab = lab;
-        this.node = node;
         pid = ProcFs.children((int) LabNode.initPid(lab, node)).stream()
                 .filter(child -> ProcFs.text(child, "comm").equals(Optional.of("java\n")))
                 .findFirst()
                 .orElseThrow(() -> new IOException("no runtime on " + node));
     }
 
-    /** Waits until the runtime has finished its warm-up, at most 60 s. */
-    void awaitWarmUp() throws InterruptedException {
+    /**
+     * Waits until all runtimes of a lab have finished their warm-up, which would affect results. Waits at most 60 s.
+     */
+    static void awaitWarmUp(Lab lab) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        while (NodeRuntime.logLines(lab, node).stream().noneMatch(line -> line.contains("warm-up"))
-                && System.nanoTime() - startNanos < WARM_UP_NANOS) {
-            Thread.sleep(100);
+        for (String node : lab.nodes()) {
+            while (NodeRuntime.logLines(lab, node).stream().noneMatch(line -> line.contains("warm-up"))
+                    && System.nanoTime() - startNanos < WARM_UP_NANOS) {
+                Thread.sleep(100);
+            }
         }
     }
 

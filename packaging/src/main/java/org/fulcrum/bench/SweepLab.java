@@ -55,9 +55,7 @@ final class SweepLab implements AutoCloseable {
     SweepLab() throws IOException, InterruptedException {
         Path script = Checkout.own().resolve("packaging/bench/sweep-job.sh");
         Files.copy(script, directory.resolve("job"), StandardCopyOption.COPY_ATTRIBUTES);
-        for (String node : NODES) {
-            new RuntimeUsage(lab, node).awaitWarmUp();
-        }
+        RuntimeUsage.awaitWarmUp(lab);
     }
 
     /** Returns the time of one job alone on a node, without Fulcrum. */

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.bench.use.Timeline;
 import org.fulcrum.bench.use.TimelineChart;
 import org.fulcrum.lab.Checkout;

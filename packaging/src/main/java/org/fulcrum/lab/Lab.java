@@ -242,6 +242,11 @@ public final class Lab implements AutoCloseable {
         return LABS.resolve(name);
     }
 
+    /** Returns the names of the nodes. */
+    public List<String> nodes() throws IOException {
+        return Files.readAllLines(stateDirectory().resolve("nodes"));
+    }
+
     /** Returns the name of the lab that has Slurm, if there is such a lab on this machine. */
     public static Optional<String> nameOfLabWithSlurm() throws IOException {
         if (!Files.isDirectory(LABS)) {

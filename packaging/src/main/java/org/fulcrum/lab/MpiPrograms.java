@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * checks each message. {@code corners} tests other things that MPI jobs do. {@code pingpong} measures latency and
  * bandwidth. {@code round_trips} measures the longest wait for an answer.
  *
- * <p>{@code ep}, {@code cg} and {@code mg} compute with few, with frequent and with large messages, like the programs
- * in section 4.2 of the paper. Each program ends with status 0 only if all its results were correct. The same directory
- * contains input files for Debian's {@code hpcc} and {@code lmp}.
+ * <p>{@code ep}, {@code cg} and {@code mg} compute with few, with frequent and with large messages. Each program ends
+ * with status 0 only if all its results were correct. The same directory contains input files for Debian's {@code hpcc}
+ * and {@code lmp}.
  */
 public final class MpiPrograms {
     /** Files in the directory {@code programs/mpi} next to this class. */

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.fulcrum.bench.Measurement.Goal;
+import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.runtime.api.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

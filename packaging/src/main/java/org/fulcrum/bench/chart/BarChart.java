@@ -1,10 +1,7 @@
 package org.fulcrum.bench.chart;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalDouble;
 
 /** Horizontal bars on one scale that begins at 0. Texts must contain no markup. */
 record BarChart(String title, List<Bar> bars) {
@@ -14,8 +11,9 @@ record BarChart(String title, List<Bar> bars) {
     private static final int TITLE_HEIGHT = 32;
     private static final int ROW_HEIGHT = 22;
     private static final int GAP = 8;
+    private static final int DIGITS = 3;
 
-    /** Who has measured a figure. */
+    /** The origin of a figure. */
     enum Source {
         FULCRUM("#4f86c6"),
         OTHER("#b4bcc6");
@@ -27,41 +25,36 @@ record BarChart(String title, List<Bar> bars) {
         }
     }
 
-    record Bar(String label, double value, Source source, OptionalDouble goal) {
+    record Bar(String label, double value, Source source, Goal goal) {
         double extent() {
-            return Math.max(value, goal.orElse(0));
+            return goal.isNone() ? value : Math.max(value, goal.bound());
         }
     }
 
     String svg() {
         double pixelsPerUnit =
                 BAR_WIDTH / bars.stream().mapToDouble(Bar::extent).max().orElseThrow();
-        StringBuilder svg = new StringBuilder(String.format(
-                Locale.ROOT,
-                "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' font-family='sans-serif' font-size='12'>\n",
-                LABEL_WIDTH + BAR_WIDTH + VALUE_WIDTH,
-                TITLE_HEIGHT + bars.size() * ROW_HEIGHT + GAP));
-        svg.append("<rect width='100%' height='100%' fill='white'/>\n");
+        StringBuilder svg = new StringBuilder();
         svg.append(String.format(
                 Locale.ROOT, "<text x='%d' y='20' font-size='13' font-weight='bold'>%s</text>\n", GAP, title));
         for (int i = 0; i < bars.size(); i++) {
             svg.append(row(bars.get(i), TITLE_HEIGHT + i * ROW_HEIGHT, pixelsPerUnit));
         }
-        return svg.append("</svg>\n").toString();
+        return Svg.picture(LABEL_WIDTH + BAR_WIDTH + VALUE_WIDTH, TITLE_HEIGHT + bars.size() * ROW_HEIGHT + GAP, svg);
     }
 
     private static String row(Bar bar, int top, double pixelsPerUnit) {
         int textLine = top + ROW_HEIGHT / 2 + GAP / 2;
         String goalMark = "";
         String goalText = "";
-        if (bar.goal.isPresent()) {
+        if (!bar.goal.isNone()) {
             goalMark = String.format(
                     Locale.ROOT,
                     "<path d='M%.1f %dv%d' stroke='#1f2328' stroke-width='2'/>\n",
-                    LABEL_WIDTH + bar.goal.getAsDouble() * pixelsPerUnit,
+                    LABEL_WIDTH + bar.goal.bound() * pixelsPerUnit,
                     top + 1,
                     ROW_HEIGHT - 2);
-            goalText = "<tspan fill='#59636e'>, goal " + number(bar.goal.getAsDouble()) + "</tspan>";
+            goalText = "<tspan fill='#59636e'>, goal " + Digits.rounded(bar.goal.bound(), DIGITS) + "</tspan>";
         }
         return String.format(
                         Locale.ROOT,
@@ -83,14 +76,7 @@ record BarChart(String title, List<Bar> bars) {
                         "<text x='%.1f' y='%d'>%s%s</text>\n",
                         LABEL_WIDTH + bar.extent() * pixelsPerUnit + GAP,
                         textLine,
-                        number(bar.value),
+                        Digits.rounded(bar.value, DIGITS),
                         goalText);
-    }
-
-    private static String number(double value) {
-        return BigDecimal.valueOf(value)
-                .round(new MathContext(3))
-                .stripTrailingZeros()
-                .toPlainString();
     }
 }

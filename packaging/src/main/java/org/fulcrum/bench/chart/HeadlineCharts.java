@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.fulcrum.bench.chart.BarChart.Bar;
@@ -169,11 +168,11 @@ public final class HeadlineCharts {
     }
 
     private static Bar own(String label, double value) {
-        return new Bar(label, value, BarChart.Source.FULCRUM, OptionalDouble.empty());
+        return new Bar(label, value, BarChart.Source.FULCRUM, Goal.none());
     }
 
     private static Bar other(String label, double value) {
-        return new Bar(label, value, BarChart.Source.OTHER, OptionalDouble.empty());
+        return new Bar(label, value, BarChart.Source.OTHER, Goal.none());
     }
 
     private StoredRow row(String file, Predicate<String> hasName) {

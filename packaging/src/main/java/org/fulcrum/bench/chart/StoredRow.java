@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
 /**
@@ -15,13 +14,17 @@ import java.util.stream.Stream;
  *
  * @param file name of the file, without its ending
  * @param ratio 0 if the row has no baseline
- * @param wanted the goal, such as "≤ 1.1"; empty if there is none
  */
-public record StoredRow(String file, String name, double value, double ratio, String wanted, boolean isMet) {
+public record StoredRow(String file, String name, double value, double ratio, Goal goal, boolean isMet) {
+    /** Returns the directory of the result files. */
+    public static Path directoryIn(Path checkout) {
+        return checkout.resolve("packaging/bench/results");
+    }
+
     /** Reads all result files of a checkout. */
     public static List<StoredRow> allIn(Path checkout) throws IOException {
         List<StoredRow> rows = new ArrayList<>();
-        try (Stream<Path> files = Files.list(checkout.resolve("packaging/bench/results"))) {
+        try (Stream<Path> files = Files.list(directoryIn(checkout))) {
             for (Path file : files.filter(path -> path.toString().endsWith(".json"))
                     .sorted()
                     .toList()) {
@@ -41,11 +44,7 @@ public record StoredRow(String file, String name, double value, double ratio, St
                 row.get("name").getAsString(),
                 row.get("value").getAsDouble(),
                 row.has("ratio") ? row.get("ratio").getAsDouble() : 0,
-                row.get("wanted").getAsString(),
+                Goal.parse(row.get("wanted").getAsString()),
                 row.get("met").getAsBoolean());
-    }
-
-    OptionalDouble goal() {
-        return wanted.isEmpty() ? OptionalDouble.empty() : OptionalDouble.of(Double.parseDouble(wanted.substring(2)));
     }
 }

@@ -1,4 +1,4 @@
-/** Draws the charts of the manual from the stored results of the benches. */
+/** The stored results of the benches, their goals, and the charts of the manual that show both. */
 @NullMarked
 package org.fulcrum.bench.chart;
 

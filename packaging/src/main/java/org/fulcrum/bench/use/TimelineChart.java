@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.function.ToDoubleFunction;
+import org.fulcrum.bench.chart.Svg;
 
 /** Draws runs below each other as SVG, on one scale of time and with a row per node. */
 public final class TimelineChart {
@@ -36,12 +37,7 @@ public final class TimelineChart {
                 runs.values().stream().mapToDouble(Timeline::seconds).max().orElseThrow());
         chart.drawLegend();
         runs.forEach(chart::draw);
-        return String.format(
-                Locale.ROOT,
-                "<svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' font-family='sans-serif' font-size='12'>%n<rect width='100%%' height='100%%' fill='white'/>%n%s</svg>%n",
-                LEFT + WIDTH + GAP,
-                chart.top + GAP,
-                chart.shapes);
+        return Svg.picture(LEFT + WIDTH + GAP, chart.top + GAP, chart.shapes);
     }
 
     private void drawLegend() {

@@ -139,8 +139,8 @@ public final class JobSteering {
                 + intervalMillis
                         * (candidates.stream().anyMatch(job -> isAllowed(job, parameters)) ? 1 : ADVICE_SLOWDOWN);
         activities.keySet().retainAll(candidates.stream().map(Candidate::id).collect(Collectors.toSet()));
-        Map<Integer, List<HomeReport>> reportsByPid =
-                own.homes().stream().collect(Collectors.groupingBy(HomeReport::pid));
+        Map<Integer, HomeReport> reportsByPid = new HashMap<>();
+        own.homes().forEach(home -> reportsByPid.put(home.pid(), home));
         Map<Boolean, List<MeasuredJob>> byPermission = candidates.stream()
                 .map(job -> measure(job, reportsByPid))
                 .filter(job -> job.isMovable()
@@ -215,7 +215,7 @@ public final class JobSteering {
                         .toList());
     }
 
-    private MeasuredJob measure(Candidate job, Map<Integer, List<HomeReport>> reportsByPid) {
+    private MeasuredJob measure(Candidate job, Map<Integer, HomeReport> reportsByPid) {
         Map<Integer, JobActivity.Sample> samples = new HashMap<>();
         job.members()
                 .forEach(pid -> ProcStat.of(pid)
@@ -226,7 +226,7 @@ public final class JobSteering {
                 job,
                 activity,
                 job.members().stream()
-                        .flatMap(pid -> reportsByPid.getOrDefault(pid, List.of()).stream())
+                        .flatMap(pid -> Stream.ofNullable(reportsByPid.get(pid)))
                         .toList());
     }
 

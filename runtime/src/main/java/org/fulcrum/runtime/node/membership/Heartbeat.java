@@ -110,15 +110,12 @@ public final class Heartbeat implements AutoCloseable {
 
         boolean isRequested = false;
         while (!stopped) {
-            boolean isDue = System.nanoTime() - nextNanos >= 0;
-            if (isDue) {
-                nextNanos = System.nanoTime() + periodNanos();
-            }
-            boolean rests = isDue && resting.skipsMeasurement(isRequested || clusterState.hasListeners());
             try {
-                // A large site needs the gossip of resting nodes, too.
-                if (!rests || !controlPlane.isSmallSite()) {
-                    beat(isDue && !rests);
+                if (System.nanoTime() - nextNanos >= 0) {
+                    nextNanos = System.nanoTime() + periodNanos();
+                    beatOrRest(isRequested);
+                } else {
+                    beat(false);
                 }
             } catch (RuntimeException failed) {
                 LOG.error(LogEvent.INTERNAL_ERROR, "heartbeat failed, the next one follows within 2 s", failed);
@@ -128,6 +125,14 @@ public final class Heartbeat implements AutoCloseable {
             } catch (InterruptedException stopping) {
                 return;
             }
+        }
+    }
+
+    private void beatOrRest(boolean isRequested) {
+        if (!resting.skipsMeasurement(isRequested || clusterState.hasListeners())) {
+            beat(true);
+        } else if (!controlPlane.isSmallSite()) {
+            beat(false); // a large site needs the gossip of resting nodes, too
         }
     }
 
