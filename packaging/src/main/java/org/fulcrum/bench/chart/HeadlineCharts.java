@@ -15,10 +15,10 @@ public final class HeadlineCharts {
     private static final String LAMMPS = "LAMMPS with 500,000 atoms";
     private static final String GROMACS = "GROMACS";
 
-    // Medians of CRIU with 1 GiB, divided by the baselines of the bench `images`.
-    private static final double CRIU_PAUSE = 0.61;
-    private static final double CRIU_DUMP = 1.13;
-    private static final double CRIU_RESTORE = 2.02;
+    // The medians that packaging/bench/criu.sh has printed.
+    private static final double CRIU_PAUSE = 0.90;
+    private static final double CRIU_DUMP = 1.46;
+    private static final double CRIU_RESTORE = 0.53;
 
     private final List<StoredRow> rows;
 

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The failure detection of the group, with the {@link Watchers} of a large group. Thread-safe. */
 final class GroupContacts extends FD_ALL3 {
-
     private final Map<Address, Long> heardNanos = new ConcurrentHashMap<>();
     private volatile Layout layout = new Layout(List.of(), List.of(), 0);
     private volatile QuietHosts quietHosts = new QuietHosts(Set.of(), null, 0);
