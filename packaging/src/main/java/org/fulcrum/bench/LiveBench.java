@@ -279,8 +279,8 @@ final class LiveBench {
 
     /** Uses the pause that the runtime reports, because a rank also waits for its peers. */
     private double[] pausesOfRank(Lab each) throws IOException, InterruptedException {
-        MpiPrograms.compile(each.stateDirectory().resolve("mpi"));
-        String program = each.stateDirectory().resolve("mpi/exchange").toString();
+        MpiPrograms.compile(MpiApplication.directory(each));
+        String program = MpiApplication.directory(each).resolve("exchange").toString();
         MpiJob job = new MpiJob(
                 each,
                 List.of(HOME, TARGET),

@@ -49,7 +49,7 @@ final class MpiNodes {
         this.lab = lab;
         this.effort = effort;
         pingPong = new PingPong(lab, SIZES, SECONDS_PER_SIZE);
-        programs = lab.stateDirectory().resolve("mpi");
+        programs = MpiApplication.directory(lab);
         lab.exec("n1", "chmod", "-R", "a+rX", programs.toString()).requireSuccess();
         directory = createJobDirectory(lab);
         output = directory.resolve("out");

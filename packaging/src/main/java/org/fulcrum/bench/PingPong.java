@@ -39,7 +39,7 @@ final class PingPong {
         this.lab = lab;
         this.sizes = List.copyOf(sizes);
         this.secondsPerSize = secondsPerSize;
-        MpiPrograms.compile(lab.stateDirectory().resolve("mpi"));
+        MpiPrograms.compile(MpiApplication.directory(lab));
     }
 
     /**
@@ -51,7 +51,7 @@ final class PingPong {
      */
     List<JsonObject> run(String btl, String hosts, List<String> targets) throws IOException, InterruptedException {
         List<String> options = List.of("--mca", "btl", btl + ",self", "--host", hosts);
-        return run(Mpi.OPEN_MPI_4, lab.stateDirectory().resolve("mpi/pingpong"), options, targets);
+        return run(Mpi.OPEN_MPI_4, MpiApplication.directory(lab).resolve("pingpong"), options, targets);
     }
 
     /** Runs one job of an MPI with the settings of Fulcrum. Both ranks start on the first node. */
@@ -75,7 +75,7 @@ final class PingPong {
 
     /** Returns the program for Open MPI 4.1 with its arguments, for callers that start the job themselves. */
     List<String> command() {
-        return command(lab.stateDirectory().resolve("mpi/pingpong"));
+        return command(MpiApplication.directory(lab).resolve("pingpong"));
     }
 
     private List<String> command(Path program) {
