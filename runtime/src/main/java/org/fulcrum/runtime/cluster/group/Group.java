@@ -29,7 +29,6 @@ import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.relay.RELAY3;
 import org.jgroups.protocols.relay.SiteMaster;
 import org.jgroups.stack.IpAddress;
-import org.jgroups.stack.LargestWinningPolicy;
 import org.jgroups.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,8 +74,6 @@ public final class Group implements AutoCloseable {
                 Group group = new Group(settings.name(), GroupStack.channel(settings.withFixedPort()));
                 GMS membership = group.channel.getProtocolStack().findProtocol(GMS.class);
                 membership.setJoinTimeout(groupExists ? SEED_ANSWER_MILLIS : NO_SEED_MILLIS);
-                // A single member that returns must not replace the coordinator, or a watcher of a large group.
-                membership.setMembershipChangePolicy(new LargestWinningPolicy());
                 group.channel.setReceiver(group.receiver(inbox, settings.formerMembers()));
                 attempts--;
                 if (group.connect(settings.cluster(), attempts > 0)) {

@@ -73,15 +73,8 @@ final class GroupContacts extends FD_ALL3 {
             return Optional.empty();
         }
         long ageNanos = System.nanoTime() - current.sinceNanos;
-        List<Address> partners = Watchers.partnersOf(
+        return Watchers.partnersOf(
                 local_addr, current.view, (member, time) -> ageNanos < time.toNanos() || hasHeard(member, time));
-        return partners.size() < current.view.size() ? Optional.of(partners) : Optional.empty();
-    }
-
-    /** Returns whether the three watchers of the view are enough for this member. */
-    boolean reliesOnWatchers() {
-        Layout current = layout;
-        return watchersInCharge(current).filter(current.watchers::equals).isPresent();
     }
 
     /** The timeout of a member begins only when this member watches it. */

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.cluster.message.RateLimit;
 import org.jgroups.Address;
 import org.jgroups.EmptyMessage;
@@ -26,10 +27,10 @@ final class GroupMerge extends MERGE3 {
     /** Two coordinators answer each other's announcements. This limit ends that exchange. */
     private final RateLimit checkLimit = new RateLimit(1, 3_000);
 
-    private final GroupContacts contacts;
+    private final Supplier<Optional<List<Address>>> watchersInCharge;
 
-    GroupMerge(GroupContacts contacts) {
-        this.contacts = contacts;
+    GroupMerge(Supplier<Optional<List<Address>>> watchersInCharge) {
+        this.watchersInCharge = watchersInCharge;
         id = ClassConfigurator.getProtocolId(MERGE3.class); // the number of the headers on the wire
         min_interval = 4_000;
         max_interval = 10_000;
@@ -42,7 +43,10 @@ final class GroupMerge extends MERGE3 {
                     new InfoSender() {
                         @Override
                         public void run() {
-                            announce();
+                            View current = view;
+                            if (current != null) {
+                                announce(ThreadLocalRandom.current().nextInt(current.size()) == 0);
+                            }
                         }
                     },
                     false);
@@ -53,15 +57,11 @@ final class GroupMerge extends MERGE3 {
      * An announcement to all costs three messages per member. So the members that rely on watchers together announce
      * only as often as one. If a member no longer hears the watchers, they may have removed it, so it informs them.
      */
-    private void announce() {
-        View current = view;
-        if (current == null) {
-            return;
-        }
-        Optional<List<Address>> watchers = contacts.watchersInCharge();
-        if (watchers.isEmpty() || ThreadLocalRandom.current().nextInt(current.size()) == 0) {
+    void announce(boolean hasTurn) {
+        Optional<List<Address>> watchers = watchersInCharge.get();
+        if (watchers.isEmpty() || hasTurn) {
             sendInfo();
-        } else if (!contacts.reliesOnWatchers()) {
+        } else if (Watchers.areSilent(watchers.get())) {
             watchers.get().forEach(watcher -> down_prot.down(new EmptyMessage(watcher).putHeader(id, createInfo())));
         }
     }

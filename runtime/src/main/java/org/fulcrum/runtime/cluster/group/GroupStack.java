@@ -92,7 +92,7 @@ final class GroupStack {
                 settings.credentials().enabled() ? Optional.of(GroupTls.install(channel, settings)) : Optional.empty();
         GroupContacts contacts = new GroupContacts();
         channel.getProtocolStack().getTransport().setSocketFactory(new GroupSockets(tls, contacts::mayBeSilent));
-        insertAbove(channel, TCPPING.class, new GroupMerge(contacts));
+        insertAbove(channel, TCPPING.class, new GroupMerge(contacts::watchersInCharge));
         insertAbove(channel, GroupMerge.class, new MergeCheck());
         insertAbove(channel, MergeCheck.class, contacts);
         return channel;

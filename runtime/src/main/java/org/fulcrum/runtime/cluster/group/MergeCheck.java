@@ -8,6 +8,7 @@ import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.View;
 import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.LargestWinningPolicy;
 import org.jgroups.stack.Protocol;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,16 @@ final class MergeCheck extends Protocol {
 
     /** Members get half of this time, which is more than the timeout of the failure detection. */
     private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** A single member that returns must not replace the coordinator, or a watcher of a large group. */
+    @Override
+    public void init() {
+        membership().setMembershipChangePolicy(new LargestWinningPolicy());
+    }
+
+    private GMS membership() {
+        return stack.findProtocol(GMS.class);
+    }
 
     @Override
     public @Nullable Object down(Event event) {
@@ -49,7 +60,6 @@ final class MergeCheck extends Protocol {
 
     private void setTimeoutFor(Collection<View> views) {
         boolean isLarge = views.stream().anyMatch(view -> view.size() > Watchers.SMALL_GROUP);
-        GMS membership = stack.findProtocol(GMS.class);
-        membership.setMergeTimeout((isLarge ? LARGE_TIMEOUT : SMALL_TIMEOUT).toMillis());
+        membership().setMergeTimeout((isLarge ? LARGE_TIMEOUT : SMALL_TIMEOUT).toMillis());
     }
 }

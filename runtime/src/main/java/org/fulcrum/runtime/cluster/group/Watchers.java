@@ -2,6 +2,7 @@ package org.fulcrum.runtime.cluster.group;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.jgroups.Address;
@@ -33,12 +34,14 @@ final class Watchers {
     }
 
     /**
-     * Returns the members of a large group with which a member exchanges heartbeats. If the watchers are silent, the
-     * next members in the view help them. Turning to everybody at once would overload a group that is only slow.
+     * Returns the members of a large group with which a member exchanges heartbeats; empty if it does so with all. If
+     * the watchers are silent, the next members in the view help them. Turning to everybody at once would overload a
+     * group that is only slow.
      *
      * @param isHeard tests whether a member has given a sign of life within a time
      */
-    static List<Address> partnersOf(Address member, List<Address> view, BiPredicate<Address, Duration> isHeard) {
+    static Optional<List<Address>> partnersOf(
+            Address member, List<Address> view, BiPredicate<Address, Duration> isHeard) {
         for (int step = 0; COUNT << step < view.size(); step++) {
             List<Address> oldest = view.subList(0, COUNT << step);
             if (oldest.contains(member)) {
@@ -46,9 +49,14 @@ final class Watchers {
             }
             Duration time = TIMEOUT.multipliedBy(step + 1);
             if (oldest.stream().anyMatch(watcher -> isHeard.test(watcher, time))) {
-                return oldest;
+                return Optional.of(oldest);
             }
         }
-        return view;
+        return Optional.empty();
+    }
+
+    /** Returns whether the partners of a member show that it has not heard the watchers. */
+    static boolean areSilent(List<Address> partners) {
+        return partners.size() > COUNT;
     }
 }

@@ -10,6 +10,7 @@ import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.View;
 import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +37,16 @@ class MergeCheckTest {
 
     @BeforeEach
     void connectProtocols() {
-        new ProtocolStack().addProtocol(check).addProtocol(membership);
+        new ProtocolStack()
+                .addProtocol(new Protocol() {
+                    @Override
+                    public @Nullable Object down(Event event) {
+                        return null;
+                    }
+                })
+                .addProtocol(check)
+                .addProtocol(membership);
+        check.init();
     }
 
     @Test
@@ -54,5 +64,23 @@ class MergeCheckTest {
 
         assertEquals(1, merges.size());
         assertEquals(20_000, membership.getMergeTimeout());
+    }
+
+    @Test
+    void timeOfAMergeFollowsTheSizeOfTheOwnView() {
+        check.down(new Event(Event.VIEW_CHANGE, large));
+        assertEquals(20_000, membership.getMergeTimeout());
+
+        check.down(new Event(Event.VIEW_CHANGE, view(Watchers.SMALL_GROUP)));
+        assertEquals(5_000, membership.getMergeTimeout());
+    }
+
+    @Test
+    void singleMemberThatReturnsReplacesNoWatcher() {
+        List<Address> merged = membership
+                .getMembershipChangePolicy()
+                .getNewMembership(List.of(single.getMembers(), large.getMembers()));
+
+        assertEquals(Watchers.of(large.getMembers()), Watchers.of(merged));
     }
 }

@@ -34,6 +34,7 @@ class WatchersTest {
                         view.get(index),
                         view,
                         (member, time) -> view.indexOf(member) >= silentMembers || time.toSeconds() > silentSeconds)
+                .orElse(view)
                 .size();
     }
 
