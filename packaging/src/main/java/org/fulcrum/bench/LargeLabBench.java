@@ -11,6 +11,7 @@ import java.util.Map;
 import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.NodeRuntime;
 
 /** Starts 100 real nodes and a console on this machine, and reboots eight nodes below their jobs. */
 final class LargeLabBench {
@@ -44,11 +45,30 @@ final class LargeLabBench {
                 if (!console.isAlive()) {
                     throw new IOException("the console has ended during the reboot; see " + picture + ".log");
                 }
+                awaitAllInGroup(lab);
             } finally {
                 console.descendants().forEach(ProcessHandle::destroy);
                 console.destroy();
             }
             return rows;
+        }
+    }
+
+    /** On a busy machine, the console or a node can drop out of the group. It must come back. */
+    private static void awaitAllInGroup(Lab lab) throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            String view = NodeRuntime.logLines(lab, "n1").reversed().stream()
+                    .filter(line -> line.contains("n1 sees "))
+                    .findFirst()
+                    .orElseThrow();
+            if (view.contains("sees " + (NODES + 1) + " members")) {
+                return;
+            }
+            if (secondsSince(startNanos) > TIMEOUT.toSeconds()) {
+                throw new IOException("the console or a node has not returned to the group: " + view);
+            }
+            Thread.sleep(1000);
         }
     }
 
