@@ -131,7 +131,7 @@ final class Benches {
                     nodes -> SlurmOverhead.measure()),
             new NamedBench(
                     "reboot",
-                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 35 minutes",
+                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 30 minutes",
                     nodes -> RebootBench.measure()));
 
     /** All benches, in the order in which they run. */

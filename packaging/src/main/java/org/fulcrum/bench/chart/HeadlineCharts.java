@@ -106,6 +106,7 @@ public final class HeadlineCharts {
             bars.add(ratio("sweep", "mixed jobs, " + way));
             bars.add(ratio("sweep", "other jobs, " + way));
         }
+        bars.add(2, ratio("sweep-long", "long jobs, --home best", "jobs of minutes, --home best"));
         return new BarChart("Time of twelve jobs that start on one node / baseline", bars);
     }
 
