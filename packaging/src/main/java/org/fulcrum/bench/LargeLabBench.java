@@ -12,6 +12,7 @@ import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.Waits;
 
 /** Starts 100 real nodes and a console on this machine, and reboots eight nodes below their jobs. */
 final class LargeLabBench {
@@ -55,21 +56,13 @@ final class LargeLabBench {
     }
 
     /** On a busy machine, the console or a node can drop out of the group. It must come back. */
-    private static void awaitAllInGroup(Lab lab) throws IOException, InterruptedException {
-        long startNanos = System.nanoTime();
-        while (true) {
-            String view = NodeRuntime.logLines(lab, "n1").reversed().stream()
-                    .filter(line -> line.contains("n1 sees "))
-                    .findFirst()
-                    .orElseThrow();
-            if (view.contains("sees " + (NODES + 1) + " members")) {
-                return;
-            }
-            if (secondsSince(startNanos) > TIMEOUT.toSeconds()) {
-                throw new IOException("the console or a node has not returned to the group: " + view);
-            }
-            Thread.sleep(1000);
-        }
+    private static void awaitAllInGroup(Lab lab) {
+        Waits.until(
+                "the console and all nodes are in the group",
+                TIMEOUT,
+                Duration.ofSeconds(1),
+                () -> NodeRuntime.view(lab, "n1").size() == NODES + 1,
+                () -> NodeRuntime.view(lab, "n1"));
     }
 
     private static List<Measurement> atRest(Lab lab) throws IOException, InterruptedException {

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.Waits;
 
 /** Reboots a full Slurm cluster, one node at a time: with Fulcrum, and with {@code scontrol reboot ASAP} alone. */
 final class RebootBench {
@@ -110,14 +111,12 @@ final class RebootBench {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + REBOOT_TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException(
-                        "timed out until " + what + ": " + ask("n1", "sinfo -N; fulcrum reboot --status"));
-            }
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-        }
+        Waits.until(
+                what,
+                REBOOT_TIMEOUT,
+                Duration.ofSeconds(1),
+                condition,
+                () -> ask("n1", "sinfo -N; fulcrum reboot --status"));
     }
 
     /** The first jobs are shorter, so that the ends are spread evenly. */

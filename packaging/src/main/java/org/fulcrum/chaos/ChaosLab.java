@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,6 +22,7 @@ import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.Waits;
 
 /**
  * Lab for chaos runs. The test programs are installed on each node, and the result of each program without moves is
@@ -79,15 +78,8 @@ final class ChaosLab implements AutoCloseable {
         return Lab.upWithArguments(name, options.labArguments().toArray(String[]::new));
     }
 
-    /** Waits for a condition. After 4 minutes, throws an exception that shows {@code state}. */
     static void await(String expectation, BooleanSupplier condition, Supplier<Object> state) {
-        long deadline = System.nanoTime() + NODE_TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException("expected that " + expectation + ", but found " + state.get());
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-        }
+        Waits.until(expectation, NODE_TIMEOUT, condition, state);
     }
 
     Lab lab() {
@@ -159,6 +151,8 @@ final class ChaosLab implements AutoCloseable {
                     }
                 } catch (RuntimeException e) {
                     failures.add(e);
+                } catch (AssertionError e) {
+                    failures.add(new IllegalStateException(e.getMessage(), e));
                 }
             }));
         }

@@ -69,7 +69,7 @@ final class ChaosRun {
             LabNode home = homes.get(random.nextInt(homes.size()));
             try {
                 run(home, program, random.nextLong());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | AssertionError e) {
                 tally.addDivergence(program.name(), String.valueOf(e.getMessage()));
             }
         }

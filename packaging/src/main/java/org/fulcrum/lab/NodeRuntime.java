@@ -10,6 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 
@@ -19,6 +21,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 public final class NodeRuntime {
 
     private static final long POLL_INTERVAL_NANOS = 100_000_000;
+    private static final Pattern VIEW = Pattern.compile(" sees \\d+ members: \\[(.*)]");
 
     private final Lab lab;
     private final String node;
@@ -63,6 +66,21 @@ public final class NodeRuntime {
     public static boolean reportsLossInCall(Lab lab, String node, int pid) {
         return logLines(lab, node, pid).stream()
                 .anyMatch(line -> line.contains("it is unknown whether the call was executed"));
+    }
+
+    /** Returns the members of each view of its site's group that a node has logged, the oldest view first. */
+    public static List<List<String>> views(Lab lab, String node) {
+        return logLines(lab, node).stream()
+                .map(VIEW::matcher)
+                .filter(Matcher::find)
+                .map(view -> List.of(view.group(1).split(", ")))
+                .toList();
+    }
+
+    /** Returns the members of a node's last view, or none before its first view. */
+    public static List<String> view(Lab lab, String node) {
+        List<List<String>> views = views(lab, node);
+        return views.isEmpty() ? List.of() : views.getLast();
     }
 
     private static Stream<String> lines(Path log) {

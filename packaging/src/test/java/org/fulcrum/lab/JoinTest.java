@@ -1,7 +1,6 @@
 package org.fulcrum.lab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -67,14 +66,10 @@ class JoinTest {
         NodeRuntime third = stop("n3");
         new NodeRuntime(lab, "n2").start("n2");
         third.start("n2");
-        int earlierLines = NodeRuntime.logLines(lab, "n1").size();
+        int earlierViews = NodeRuntime.views(lab, "n1").size();
         first.start("n2", "n3");
-        String firstView = NodeRuntime.logLines(lab, "n1").stream()
-                .skip(earlierLines)
-                .filter(line -> line.contains("n1 sees "))
-                .findFirst()
-                .orElseThrow();
-        assertFalse(firstView.contains("sees 1 members"), firstView);
+        List<String> firstView = NodeRuntime.views(lab, "n1").get(earlierViews);
+        assertTrue(firstView.size() > 1, firstView.toString());
     }
 
     @Test

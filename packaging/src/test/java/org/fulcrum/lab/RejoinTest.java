@@ -66,16 +66,11 @@ class RejoinTest {
     }
 
     private boolean hasOneView() {
-        return views().stream().allMatch(view -> view.contains("sees 3 members"));
+        return views().stream().allMatch(view -> view.size() == SITE.size());
     }
 
-    private List<String> views() {
-        return SITE.stream()
-                .map(node -> NodeRuntime.logLines(lab, node).stream()
-                        .filter(line -> line.contains(" members: "))
-                        .toList()
-                        .getLast())
-                .toList();
+    private List<List<String>> views() {
+        return SITE.stream().map(node -> NodeRuntime.view(lab, node)).toList();
     }
 
     /** Returns the age of one node's news of another node, in milliseconds. */

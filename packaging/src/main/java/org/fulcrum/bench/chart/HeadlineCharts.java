@@ -3,7 +3,6 @@ package org.fulcrum.bench.chart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -101,13 +100,16 @@ public final class HeadlineCharts {
     }
 
     private BarChart sweeps() {
-        List<Bar> bars = new ArrayList<>();
-        for (String way : List.of("--home best", "jobMoves=all", "default policy")) {
-            bars.add(ratio("sweep", "mixed jobs, " + way));
-            bars.add(ratio("sweep", "other jobs, " + way));
-        }
-        bars.add(2, ratio("sweep-long", "long jobs, --home best", "jobs of minutes, --home best"));
-        return new BarChart("Time of twelve jobs that start on one node / baseline", bars);
+        return new BarChart(
+                "Time of twelve jobs that start on one node / baseline",
+                List.of(
+                        ratio("sweep", "mixed jobs, --home best"),
+                        ratio("sweep", "other jobs, --home best"),
+                        ratio("sweep-long", "long jobs, --home best", "jobs of minutes, --home best"),
+                        ratio("sweep", "mixed jobs, jobMoves=all"),
+                        ratio("sweep", "other jobs, jobMoves=all"),
+                        ratio("sweep", "mixed jobs, default policy"),
+                        ratio("sweep", "other jobs, default policy")));
     }
 
     private BarChart ranksAway() {

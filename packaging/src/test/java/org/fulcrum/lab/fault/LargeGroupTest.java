@@ -7,8 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.fulcrum.lab.Lab;
@@ -30,7 +28,6 @@ class LargeGroupTest {
     private static final int NODES = 22;
     private static final int WATCHERS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Pattern VIEW = Pattern.compile(" sees (\\d+) members: \\[(.*)]");
 
     private final Lab lab = Lab.up("t-large-group", NODES);
 
@@ -40,12 +37,7 @@ class LargeGroupTest {
     }
 
     private List<String> viewOf(String node) {
-        return NodeRuntime.logLines(lab, node).reversed().stream()
-                .map(VIEW::matcher)
-                .filter(Matcher::find)
-                .findFirst()
-                .map(view -> List.of(view.group(2).split(", ")))
-                .orElse(List.of());
+        return NodeRuntime.view(lab, node);
     }
 
     /** Returns the members in the order of their view. A member may log a view before it knows all names. */

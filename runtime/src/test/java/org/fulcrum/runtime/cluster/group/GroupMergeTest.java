@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.Message;
@@ -17,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class GroupMergeTest {
-    private final List<Address> members =
-            Stream.<Address>generate(NodeAddress::create).limit(100).toList();
+    private final List<Address> members = Addresses.of(100);
 
     /** Returns the receivers of one announcement of the last member. */
     private List<Address> receivers(Optional<List<Address>> watchers, boolean hasTurn) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.View;
@@ -30,8 +29,7 @@ class MergeCheckTest {
     };
 
     private static View view(int size) {
-        List<Address> members =
-                Stream.<Address>generate(NodeAddress::create).limit(size).toList();
+        List<Address> members = Addresses.of(size);
         return new View(members.getFirst(), 1, members);
     }
 

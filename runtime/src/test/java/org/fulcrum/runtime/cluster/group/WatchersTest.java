@@ -2,26 +2,18 @@ package org.fulcrum.runtime.cluster.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.jgroups.Address;
 import org.junit.jupiter.api.Test;
 
 class WatchersTest {
-    private static List<Address> view(int members) {
-        return Stream.<Address>generate(NodeAddress::create)
-                .limit(members)
-                .collect(Collectors.toCollection(ArrayList::new));
-    }
 
     @Test
     void onlyALargeGroupOfNewNodesHasWatchers() {
-        List<Address> large = view(Watchers.SMALL_GROUP + 1);
+        List<Address> large = Addresses.of(Watchers.SMALL_GROUP + 1);
 
-        assertEquals(List.of(), Watchers.of(view(Watchers.SMALL_GROUP)));
+        assertEquals(List.of(), Watchers.of(Addresses.of(Watchers.SMALL_GROUP)));
         assertEquals(large.subList(0, 3), Watchers.of(large));
         large.add(NodeAddress.create(NodeRelease.V0_2));
         assertEquals(List.of(), Watchers.of(large));
@@ -29,7 +21,7 @@ class WatchersTest {
 
     /** Returns the number of partners of a member, if the oldest members have been silent for a time. */
     private static int partners(int index, int silentMembers, int silentSeconds) {
-        List<Address> view = view(100);
+        List<Address> view = Addresses.of(100);
         return Watchers.partnersOf(
                         view.get(index),
                         view,
