@@ -91,6 +91,12 @@ insert into numbers select i, i * i, hex(randomblob(16)) from n'"
   start pi "echo \$\$ >pi.pid; exec nice fulcrum-run -- bc -lq >pi.txt <<END
 scale=30000; 4*a(1)
 END"
+  until_deadline 10 last_program_is_measured || die 'n1 does not report the programs'
+}
+
+# A node measures its programs once per second. Until then, their rows have no command.
+last_program_is_measured() {
+  on n1 fulcrum ps | grep 'bc -lq' >/dev/null
 }
 
 console_there() {
@@ -99,7 +105,7 @@ console_there() {
 
 start_console() {
   rm -f "$picture"
-  "$repository/fulcrum" console --size 1280x800 --screenshot "$picture" --nodes 3 --moves 1 --delay 3 \
+  FULCRUM_BUILT=yes "$repository/fulcrum" console --size 1280x800 --screenshot "$picture" --nodes 3 --moves 1 --delay 3 \
     >"$console_log" 2>&1 </dev/null &
   console_pid=$!
   until_deadline "$console_seconds" console_there || die "the console did not join the cluster; see $console_log"
