@@ -41,6 +41,18 @@ class JobWarningsTest {
     }
 
     @Test
+    void warningDoesNotLeaveAJobUnprotected() throws IOException {
+        try (Lab lab = Lab.up("t-job-warnings", 3)) {
+            createOldFile(lab);
+            try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "exec $JOB >out 2>&1", ScriptJob.PAUSE)) {
+                job.order("checkpoint").requireSuccess();
+                assertEquals("", job.text("out"));
+                assertEquals(0, job.finish().status());
+            }
+        }
+    }
+
+    @Test
     void commandsAndEventsShowTheWarning() throws IOException {
         try (Lab lab = Lab.up("t-job-warnings", 3)) {
             createOldFile(lab);

@@ -26,13 +26,18 @@ public interface JobMoves extends JobTransport {
      * @param cause why the job moves
      */
     record Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {
+        /** Returns whether a node has chosen the move by itself, only to make the job faster. Nobody waits for it. */
+        public boolean isOfBalance() {
+            return cause == MoveCause.LOAD;
+        }
+
         /**
-         * Returns the findings that prevent this move. Nobody reads the warnings of a move that only makes a job
-         * faster, so a possible difference prevents such a move.
+         * Returns the findings that prevent this move. Nobody reads the warnings of a move of the balance, so a
+         * possible difference prevents such a move.
          */
         public List<Reason> blockersAmong(List<Reason> findings) {
             return findings.stream()
-                    .map(finding -> cause.isForSpeed() && Jobs.warnsOfDifference(finding)
+                    .map(finding -> isOfBalance() && Jobs.warnsOfDifference(finding)
                             ? Reason.blocker(finding.code(), "only a person may accept this: " + finding.text())
                             : finding)
                     .filter(finding -> finding.severity() == Reason.Severity.BLOCKER)

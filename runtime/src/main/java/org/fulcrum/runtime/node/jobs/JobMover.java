@@ -96,8 +96,8 @@ record JobMover(
 
     /** Moves a job. The result of a successful move has the warnings of the examination. */
     MoveResult move(Order order) throws OperatorException {
-        // Nobody waits for an order of the balance, so its refusal is no event.
-        return move(order, result -> order.origin != Origin.BALANCE || !(result instanceof MoveResult.Refused));
+        // A job loses nothing if the balance may not move it, so such a refusal is no event.
+        return move(order, result -> !(order.options.isOfBalance() && result instanceof MoveResult.Refused));
     }
 
     /** Moves a job to the best node. If no node has room, stores the job; then the refusal is no event. */

@@ -16,7 +16,8 @@ class JobMovesTest {
         "job-of-a-later-release, LOAD, 1",
         "job-stream, LOAD, 0",
         "cpu-held, LOAD, 0",
-        "job-scratch, DRAIN, 0"
+        "job-scratch, DRAIN, 0",
+        "job-scratch, PLACEMENT, 0"
     })
     void warningThatMayChangeTheResultStopsOnlyTheBalance(String code, MoveCause cause, int blockers) {
         assertEquals(
