@@ -27,19 +27,29 @@ public final class SystemAccounts {
     private static final Logger LOG = LoggerFactory.getLogger(SystemAccounts.class);
     private static final Duration MAX_AGE = Duration.ofSeconds(60);
     private static final Duration MAX_WAIT = Duration.ofSeconds(3);
+
+    /** Without an earlier answer, a user has no name and no groups, and a node refuses this user's jobs. */
+    private static final Duration MAX_FIRST_WAIT = Duration.ofSeconds(10);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_USERS = 4096;
     private static final Pattern NUMBER_AND_NAME = Pattern.compile("[=,]([0-9]{1,10})\\((.{0,256}?)\\)(?=[ ,]|$)");
     private static final Account ROOT = new Account("root", 0, Set.of());
 
-    private record Lookup(long startNanos, CompletableFuture<Optional<Account>> answer, Optional<Account> earlier) {
+    /** Asks the system for a user. */
+    interface Source {
+        Optional<Account> ask(String user) throws IOException;
+    }
+
+    private record Lookup(
+            long startNanos, Duration maxWait, CompletableFuture<Optional<Account>> answer, Optional<Account> earlier) {
         Optional<Account> known() {
             return answer.getNow(earlier);
         }
 
         /** A slow lookup continues, and its answer counts as soon as it arrives. */
         Optional<Account> await() {
-            long leftNanos = startNanos + MAX_WAIT.toNanos() - System.nanoTime();
+            long leftNanos = startNanos + maxWait.toNanos() - System.nanoTime();
             return answer.copy()
                     .completeOnTimeout(earlier, leftNanos, TimeUnit.NANOSECONDS)
                     .join();
@@ -47,10 +57,20 @@ public final class SystemAccounts {
     }
 
     private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
+    private final Source source;
+
+    /** Creates an object that has no answers yet. */
+    public SystemAccounts() {
+        this(SystemAccounts::ask);
+    }
+
+    SystemAccounts(Source source) {
+        this.source = source;
+    }
 
     /**
-     * Returns the account with this name or number; empty if there is none. Waits at most 3 s. If a lookup fails or
-     * takes longer, the last answer stays.
+     * Returns the account with this name or number; empty if there is none. Waits at most 10 s for the first lookup of
+     * a user, and 3 s for later ones. If a lookup fails or takes longer, the last answer stays.
      */
     public Optional<Account> find(String user) {
         if (user.equals("0") || user.equals(ROOT.name())) {
@@ -75,13 +95,14 @@ public final class SystemAccounts {
                         ? last
                         : new Lookup(
                                 now,
+                                last == null ? MAX_FIRST_WAIT : MAX_WAIT,
                                 CompletableFuture.supplyAsync(() -> askOrKeep(key, last), Thread::startVirtualThread),
                                 last == null ? Optional.empty() : last.known()));
     }
 
-    private static Optional<Account> askOrKeep(String user, @Nullable Lookup last) {
+    private Optional<Account> askOrKeep(String user, @Nullable Lookup last) {
         try {
-            return ask(user);
+            return source.ask(user);
         } catch (IOException failed) {
             LOG.warn(
                     LogEvent.ACCOUNT_LOOKUP_FAILED,

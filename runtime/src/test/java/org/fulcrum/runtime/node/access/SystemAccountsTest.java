@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.security.Account;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 
 class SystemAccountsTest {
@@ -15,5 +18,16 @@ class SystemAccountsTest {
         assertEquals(
                 Optional.of(new Account("ann@ad", -2, Set.of("domain users", "sudo"))),
                 SystemAccounts.parse("uid=4294967294(ann@ad) gid=5 groups=5,513(domain users),27(sudo)\n"));
+    }
+
+    @SecondTier
+    @Test
+    void slowFirstLookupStillFindsTheUser() {
+        Optional<Account> ann = Optional.of(new Account("ann", 1000, Set.of()));
+        SystemAccounts accounts = new SystemAccounts(_ -> new CompletableFuture<Optional<Account>>()
+                .completeOnTimeout(ann, 4, TimeUnit.SECONDS)
+                .join());
+
+        assertEquals(ann, accounts.find("1000"));
     }
 }
