@@ -78,6 +78,7 @@ final class ChaosLab implements AutoCloseable {
         return Lab.upWithArguments(name, options.labArguments().toArray(String[]::new));
     }
 
+    /** Waits for a condition. After 4 minutes, fails with a message that shows {@code state}. */
     static void await(String expectation, BooleanSupplier condition, Supplier<Object> state) {
         Waits.until(expectation, NODE_TIMEOUT, condition, state);
     }

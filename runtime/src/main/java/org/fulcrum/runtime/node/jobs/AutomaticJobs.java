@@ -42,7 +42,7 @@ record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelea
                         node,
                         new JobMoves.Options(false, false, timing, MoveCause.LOAD),
                         self,
-                        JobMover.Origin.BALANCE,
+                        JobMover.Origin.AUTOMATIC,
                         reason));
     }
 

@@ -88,7 +88,7 @@ public final class JobEvents {
                 result,
                 end.target(),
                 order.askedBy(),
-                order.origin() == JobMover.Origin.BALANCE,
+                order.origin() == JobMover.Origin.AUTOMATIC,
                 order.reason(),
                 end.text(),
                 warnings));

@@ -51,11 +51,11 @@ record JobMover(
     /** An order to move a job. {@code to} is a node, {@link #BEST} or {@link Job#STORAGE}. */
     record Order(Job job, String to, JobMoves.Options options, String askedBy, Origin origin, String reason) {}
 
-    /** The sources of orders. A drain and the balance repeat an order that has failed. */
+    /** The sources of orders. A node repeats a failed order, unless a person has given it. */
     enum Origin {
         PERSON,
         DRAIN,
-        BALANCE
+        AUTOMATIC
     }
 
     /** The end of an order. {@code outcome} is one of {@link JobEvents#OUTCOMES}. */

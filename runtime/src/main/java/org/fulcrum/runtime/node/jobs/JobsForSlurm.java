@@ -91,7 +91,7 @@ record JobsForSlurm(
                         Job.STORAGE,
                         new JobMoves.Options(false, false, MoveTiming.DEFAULT, cause),
                         self,
-                        JobMover.Origin.BALANCE,
+                        JobMover.Origin.AUTOMATIC,
                         reason));
     }
 
