@@ -93,7 +93,7 @@ final class GroupStack {
         GroupContacts contacts = new GroupContacts();
         channel.getProtocolStack().getTransport().setSocketFactory(new GroupSockets(tls, contacts::mayBeSilent));
         insertAbove(channel, TCPPING.class, new GroupMerge(contacts::watchersInCharge));
-        insertAbove(channel, GroupMerge.class, new MergeCheck());
+        insertAbove(channel, GroupMerge.class, new MergeCheck(System::nanoTime));
         insertAbove(channel, MergeCheck.class, contacts);
         return channel;
     }

@@ -2,11 +2,14 @@ package org.fulcrum.runtime.cluster.group;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.View;
+import org.jgroups.ViewId;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.LargestWinningPolicy;
 import org.jgroups.stack.Protocol;
@@ -14,13 +17,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a merge from splitting a busy group. JGroups leaves each member that answers late out of the merged view. So a
- * merge starts only if all coordinators have answered, and a large group gets more time.
+ * large group gets more time, and its merge waits for its coordinator.
  */
 final class MergeCheck extends Protocol {
     private static final Duration SMALL_TIMEOUT = Duration.ofSeconds(5);
 
     /** Members get half of this time, which is more than the timeout of the failure detection. */
     private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(20);
+
+    /**
+     * A coordinator that is silent for longer has died. Its members can keep their view for ever, because its successor
+     * may be in another part. Then only a merge helps them.
+     */
+    private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(60);
+
+    private final LongSupplier nanoClock;
+    private final Map<ViewId, Long> awaitedSinceNanos = new HashMap<>();
+
+    MergeCheck(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
 
     /** A single member that returns must not replace the coordinator, or a watcher of a large group. */
     @Override
@@ -45,7 +61,7 @@ final class MergeCheck extends Protocol {
     public @Nullable Object up(Event event) {
         if (event.getType() == Event.MERGE) {
             Map<Address, View> viewsByMember = event.getArg();
-            if (!hasAllCoordinators(viewsByMember)) {
+            if (awaitsCoordinator(viewsByMember)) {
                 return null; // the next announcement starts another attempt
             }
             setTimeoutFor(viewsByMember.values());
@@ -53,13 +69,24 @@ final class MergeCheck extends Protocol {
         return up_prot.up(event);
     }
 
-    /** Without the view of a coordinator, JGroups would treat each of its members as a separate group. */
-    private static boolean hasAllCoordinators(Map<Address, View> viewsByMember) {
-        return viewsByMember.values().stream().map(View::getCoord).allMatch(viewsByMember::containsKey);
+    /** Without the view of a coordinator, JGroups treats each of its members as a separate group. */
+    private synchronized boolean awaitsCoordinator(Map<Address, View> viewsByMember) {
+        long now = nanoClock.getAsLong();
+        List<ViewId> awaited = viewsByMember.values().stream()
+                .filter(view -> isLarge(view) && !viewsByMember.containsKey(view.getCoord()))
+                .map(View::getViewId)
+                .toList();
+        awaitedSinceNanos.keySet().retainAll(awaited);
+        awaited.forEach(view -> awaitedSinceNanos.putIfAbsent(view, now));
+        return awaitedSinceNanos.values().stream().anyMatch(since -> now - since < COORDINATOR_TIMEOUT.toNanos());
+    }
+
+    private static boolean isLarge(View view) {
+        return view.size() > Watchers.SMALL_GROUP;
     }
 
     private void setTimeoutFor(Collection<View> views) {
-        boolean isLarge = views.stream().anyMatch(view -> view.size() > Watchers.SMALL_GROUP);
+        boolean isLarge = views.stream().anyMatch(MergeCheck::isLarge);
         membership().setMergeTimeout((isLarge ? LARGE_TIMEOUT : SMALL_TIMEOUT).toMillis());
     }
 }

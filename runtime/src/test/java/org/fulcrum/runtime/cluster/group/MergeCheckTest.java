@@ -2,9 +2,11 @@ package org.fulcrum.runtime.cluster.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.View;
@@ -19,7 +21,8 @@ class MergeCheckTest {
     private final View large = view(100);
     private final View single = view(1);
     private final List<Event> merges = new ArrayList<>();
-    private final MergeCheck check = new MergeCheck();
+    private final AtomicLong nanos = new AtomicLong();
+    private final MergeCheck check = new MergeCheck(nanos::get);
     private final GMS membership = new GMS() {
         @Override
         public @Nullable Object up(Event event) {
@@ -47,13 +50,28 @@ class MergeCheckTest {
         check.init();
     }
 
-    @Test
-    void mergeDoesNotStartWithoutTheViewOfEachCoordinator() {
+    private void mergeWithoutCoordinatorOf(View view) {
         check.up(new Event(
-                Event.MERGE,
-                Map.of(single.getCoord(), single, large.getMembers().get(1), large)));
+                Event.MERGE, Map.of(single.getCoord(), single, view.getMembers().get(1), view)));
+    }
 
+    @Test
+    void mergeWaitsOneMinuteForTheCoordinatorOfALargeGroup() {
+        mergeWithoutCoordinatorOf(large);
+        nanos.set(Duration.ofSeconds(59).toNanos());
+        mergeWithoutCoordinatorOf(large);
         assertEquals(List.of(), merges);
+
+        nanos.set(Duration.ofSeconds(60).toNanos());
+        mergeWithoutCoordinatorOf(large);
+        assertEquals(1, merges.size());
+    }
+
+    @Test
+    void memberOfASmallGroupMergesAlthoughItsCoordinatorHasDied() {
+        mergeWithoutCoordinatorOf(view(3));
+
+        assertEquals(1, merges.size());
     }
 
     @Test
