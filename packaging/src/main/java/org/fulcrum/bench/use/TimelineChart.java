@@ -55,7 +55,7 @@ public final class TimelineChart {
         NodeTimes used = run.used();
         shapes.append(String.format(
                 Locale.ROOT,
-                "<text x='%d' y='%d'><tspan font-weight='bold'>%s</tspan>: %.1f s. Jobs %.0f %%, idle %.0f %%, runtimes %.1f %%, calls %.1f %%; %d moves with %.1f s of pauses</text>%n",
+                "<text x='%d' y='%d'><tspan font-weight='bold'>%s</tspan>: %.1f s. Jobs %.0f %%, idle %.0f %%, runtimes %.1f %%, calls %.1f %%; moves: %d, pauses: %.1f s</text>%n",
                 LEFT,
                 top - 2 * GAP,
                 title,
