@@ -91,12 +91,6 @@ insert into numbers select i, i * i, hex(randomblob(16)) from n'"
   start pi "echo \$\$ >pi.pid; exec nice fulcrum-run -- bc -lq >pi.txt <<END
 scale=30000; 4*a(1)
 END"
-  until_deadline 10 last_program_is_measured || die 'n1 does not report the programs'
-}
-
-# A node measures its programs once per second. Until then, their rows have no command.
-last_program_is_measured() {
-  on n1 fulcrum ps | grep 'bc -lq' >/dev/null
 }
 
 console_there() {

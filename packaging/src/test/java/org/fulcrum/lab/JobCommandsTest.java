@@ -47,6 +47,19 @@ class JobCommandsTest {
     }
 
     @Test
+    void newProgramIsListedWithItsCommandThreadsAndMemory() throws IOException {
+        Process program = lab.startCommand("n2", "fulcrum", "run", "sh", "-c", "echo $$; read line");
+        int pid = Integer.parseInt(program.inputReader().readLine());
+
+        JsonObject row = LabNode.of(lab, "n2").process("n2", pid).orElseThrow();
+        program.getOutputStream().close();
+
+        assertEquals("sh -c echo $$; read line", row.get("command").getAsString());
+        assertEquals(1, row.get("threads").getAsInt());
+        assertTrue(row.get("residentBytes").getAsLong() > 0, row::toString);
+    }
+
+    @Test
     void onlyPermittedUserSignalsJobFromOtherNode() throws IOException {
         String id = start("(sleep 600 &); trap 'exit 7' USR1", "read line");
         Waits.until(

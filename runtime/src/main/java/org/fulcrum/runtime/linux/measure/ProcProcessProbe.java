@@ -76,6 +76,21 @@ public final class ProcProcessProbe implements ProcessProbe {
         return readings;
     }
 
+    @Override
+    public Optional<ProcessReading> readNew(int pid) {
+        Path directory = proc.resolve(Integer.toString(pid));
+        return ProcStat.parse(KernelFiles.read(directory.resolve("stat")))
+                .map(stat -> new ProcessReading(
+                        owner(directory),
+                        CommandLine.of(directory),
+                        stat.threads(),
+                        0,
+                        0,
+                        0,
+                        stat.residentPages() * PAGE_BYTES,
+                        0));
+    }
+
     private boolean isAnythingSwappedOut() {
         String meminfo = KernelFiles.read(proc.resolve("meminfo"));
         return !KernelText.sizeBytes(meminfo, "SwapTotal:").equals(KernelText.sizeBytes(meminfo, "SwapFree:"));

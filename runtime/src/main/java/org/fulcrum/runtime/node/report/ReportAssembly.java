@@ -5,8 +5,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -31,6 +33,9 @@ import org.fulcrum.runtime.scheduling.PartnerSites;
  */
 public final class ReportAssembly implements SelfReport {
     private static final ProcessReading UNMEASURED = new ProcessReading(-1, "", 0, 0, 0, 0, 0, 0);
+
+    /** The command line of a process just before it starts its program. */
+    private static final Pattern LAUNCHER = Pattern.compile("(\\S*/)?fulcrum-run .*");
 
     private static final int SERVICE_THREADS = 1;
 
@@ -161,7 +166,11 @@ public final class ReportAssembly implements SelfReport {
 
     private HomeReport homeReport(ProcessStatus home) {
         int pid = home.key().pid();
-        ProcessReading reading = processReadings.getOrDefault(pid, UNMEASURED);
+        ProcessReading reading = Optional.ofNullable(processReadings.get(pid))
+                .or(() -> processProbe
+                        .readNew(pid)
+                        .filter(first -> !LAUNCHER.matcher(first.command()).matches()))
+                .orElse(UNMEASURED);
         return new HomeReport(
                 pid,
                 home.uid(),
