@@ -158,6 +158,24 @@ public record Job(
                 protection);
     }
 
+    /** Returns this job with another name of its owner. */
+    public Job withUser(String userName) {
+        return new Job(
+                id,
+                name,
+                command,
+                uid,
+                userName,
+                startedMillis,
+                epoch,
+                firstPid,
+                firstStartTicks,
+                keeperPid,
+                slurmId,
+                parts,
+                protection);
+    }
+
     /** Returns the name of the file that receives the output after {@code --nohup}. */
     public String outputName() {
         return "fulcrum-" + id + ".out";

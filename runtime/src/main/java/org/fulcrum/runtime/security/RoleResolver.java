@@ -77,10 +77,9 @@ public record RoleResolver(
     }
 
     private Account accountOf(int uid) {
-        String number = Integer.toUnsignedString(uid);
-        return accounts.apply(number)
+        return accounts.apply(Integer.toUnsignedString(uid))
                 .filter(found -> found.uid() == uid)
-                .orElse(new Account("uid:" + number, uid, Set.of()));
+                .orElse(Account.unknown(uid));
     }
 
     private Account accountOf(Identity person) {

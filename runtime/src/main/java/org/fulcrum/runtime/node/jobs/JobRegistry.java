@@ -28,6 +28,7 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.node.archive.JobSource;
 import org.fulcrum.runtime.node.requeue.LocalJobs;
+import org.fulcrum.runtime.security.Account;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
     private final JobTable table;
     private final JobMoves moves;
     private final String boot;
+    private final IntFunction<String> userNames;
     private final Consumer<Job> onLoss;
 
     /** Gets a job whose first process has ended, and runs the recording of that end, perhaps later. */
@@ -67,11 +69,13 @@ final class JobRegistry implements JobSource, AutoCloseable {
             Path stateDirectory,
             JobMoves moves,
             String boot,
+            IntFunction<String> userNames,
             Consumer<Job> onLoss,
             BiConsumer<Job, Runnable> beforeEnd) {
         this.table = new JobTable(stateDirectory);
         this.moves = moves;
         this.boot = boot;
+        this.userNames = userNames;
         this.onLoss = onLoss;
         this.beforeEnd = beforeEnd;
         inherited = table.all().stream().filter(JobEntry::isRunning).toList();
@@ -96,7 +100,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
      * Returns the job of a process. If the process has no job, it becomes the first process of a new job. Jobs among
      * its descendants become a part of the new job.
      */
-    Job findOrCreate(int pid, String name, String command, IntFunction<String> userNames) throws OperatorException {
+    Job findOrCreate(int pid, String name, String command) throws OperatorException {
         Optional<Job> existing = jobOf(pid);
         if (existing.isPresent()) {
             return existing.get();
@@ -291,6 +295,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
                                         SLEEP_PER_WORK * (System.nanoTime() - startNanos),
                                         POLL_MILLIS * 1_000_000L,
                                         TimeUnit.SECONDS.toNanos(10));
+                        addMissingUserNames();
                         if (unsynced.getAndSet(false)) {
                             table.sync();
                         }
@@ -318,6 +323,22 @@ final class JobRegistry implements JobSource, AutoCloseable {
                 }
             }
         }
+    }
+
+    /** A job may start before the lookup of its user has answered. Nodes that know the name would refuse this job. */
+    private void addMissingUserNames() {
+        for (Job job : running()) {
+            if (job.user().equals(Account.unknown(job.uid()).name())) {
+                setUserName(job, userNames.apply(job.uid()));
+            }
+        }
+    }
+
+    private synchronized void setUserName(Job job, String name) {
+        runningEntry(job).filter(entry -> !entry.job().user().equals(name)).ifPresent(entry -> {
+            table.put(JobEntry.running(entry.job().withUser(name), boot, entry.orphans()));
+            unsynced.set(true);
+        });
     }
 
     Set<Integer> members(Job job) {

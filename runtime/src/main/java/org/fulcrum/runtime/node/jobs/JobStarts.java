@@ -65,8 +65,7 @@ public final class JobStarts {
             Job job = registry.findOrCreate(
                     starter.orElse(pid),
                     shortened(name.isEmpty() ? slurmName(pid) : name, MAX_NAME_CHARS),
-                    shortened(command, MAX_COMMAND_CHARS),
-                    userNames);
+                    shortened(command, MAX_COMMAND_CHARS));
             return Optional.of(JobMembers.VARIABLE + "=" + job.id());
         } catch (OperatorException | IOException failed) {
             LOG.debug("process {} runs without a job: {}", pid, failed.getMessage());
@@ -171,10 +170,7 @@ public final class JobStarts {
     /** Finds or creates the job of an adopted process, and returns its id. */
     public String adopted(int pid) throws OperatorException {
         Job job = registry.findOrCreate(
-                pid,
-                shortened(slurmName(pid), MAX_NAME_CHARS),
-                shortened(CommandLine.of(pid), MAX_COMMAND_CHARS),
-                userNames);
+                pid, shortened(slurmName(pid), MAX_NAME_CHARS), shortened(CommandLine.of(pid), MAX_COMMAND_CHARS));
         registry.members(job); // these members lack the variable, so they must be known before they become orphans
         return job.id();
     }

@@ -84,6 +84,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 config.current().stateDirectory(),
                 parts.moves,
                 ProcFs.currentBoot(),
+                this::userName,
                 events::lost,
                 (job, record) -> slurm().ends().decide(job, record));
         slurm = new SlurmJobs(

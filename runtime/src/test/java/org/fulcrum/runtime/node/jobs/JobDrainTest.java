@@ -33,7 +33,7 @@ class JobDrainTest {
     private final JobDrain drain;
 
     JobDrainTest(@TempDir Path directory) throws IOException {
-        registry = new JobRegistry(directory, moves, "", _ -> {}, (_, record) -> record.run());
+        registry = new JobRegistry(directory, moves, "", _ -> "ann", _ -> {}, (_, record) -> record.run());
         registry.start();
         moves.onLeft = registry::left;
         JobTargets targets = new JobTargets(() -> Stream.of("n2", "n3")
@@ -50,7 +50,7 @@ class JobDrainTest {
     }
 
     private String newJob() throws Exception {
-        return registry.findOrCreate(shell.start("sleep 60 & echo $!"), "", "sleep", _ -> "ann")
+        return registry.findOrCreate(shell.start("sleep 60 & echo $!"), "", "sleep")
                 .id();
     }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
@@ -29,13 +30,15 @@ import org.junit.jupiter.api.io.TempDir;
 class JobRegistryTest {
     private final ScriptedJobMoves moves = new ScriptedJobMoves();
     private final List<Job> lost = new CopyOnWriteArrayList<>();
+    private final AtomicReference<String> userName = new AtomicReference<>("ann");
     private final Shell shell = new Shell();
     private final Path directory;
     private JobRegistry registry;
 
     JobRegistryTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        registry = new JobRegistry(directory, moves, "first boot", lost::add, (_, record) -> record.run());
+        registry = new JobRegistry(
+                directory, moves, "first boot", _ -> userName.get(), lost::add, (_, record) -> record.run());
         registry.start();
     }
 
@@ -47,12 +50,12 @@ class JobRegistryTest {
 
     private void restart(String boot) {
         registry.close();
-        registry = new JobRegistry(directory, moves, boot, lost::add, (_, record) -> record.run());
+        registry = new JobRegistry(directory, moves, boot, _ -> userName.get(), lost::add, (_, record) -> record.run());
         registry.start();
     }
 
     private Job job(int pid) throws OperatorException {
-        return registry.findOrCreate(pid, "name", "sh secret", _ -> "ann");
+        return registry.findOrCreate(pid, "name", "sh secret");
     }
 
     private List<JobRow> rows(Job job, Caller reader, boolean isViewer) {
@@ -90,6 +93,17 @@ class JobRegistryTest {
         assertEquals(job, job(child));
         assertEquals(job, job(orphan));
         assertEquals(Optional.empty(), registry.jobOf(stranger));
+    }
+
+    @Test
+    void jobGetsTheNameOfItsUserAfterALateLookup() throws Exception {
+        userName.set("uid:" + ProcFs.realId(shell.pid(), "Uid").orElseThrow());
+        Job job = job(shell.pid());
+
+        userName.set("ann");
+        Await.until("the job has the name", () -> row(job).user().equals("ann"));
+
+        assertEquals(List.of(job.withUser("ann")), registry.running());
     }
 
     @Test
