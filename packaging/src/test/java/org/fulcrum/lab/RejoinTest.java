@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.google.gson.JsonElement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +59,39 @@ class RejoinTest {
         }
     }
 
+    /** The last member keeps the old view, in which the successor of the dead coordinator belongs to another part. */
+    @Test
+    void partsMergeAlthoughACoordinatorHasDied() {
+        Waits.until("the site has one view", TIMEOUT, () -> allSeeEachOther() && hasOneView(), this::views);
+        List<String> members = view("n1");
+        NodeRuntime coordinator = new NodeRuntime(lab, members.getFirst());
+        String successor = members.get(1);
+        NodeRuntime last = new NodeRuntime(lab, members.getLast());
+        List<String> survivors = members.subList(1, members.size());
+
+        last.pause();
+        try {
+            Waits.until(
+                    "the last member is excluded",
+                    TIMEOUT,
+                    () -> view(successor).size() == 2,
+                    this::views);
+            coordinator.kill();
+            coordinator.awaitEnd();
+            Waits.until(successor + " is alone", TIMEOUT, () -> view(successor).size() == 1, this::views);
+            last.resume();
+            Waits.until(
+                    "the two parts have merged",
+                    TIMEOUT,
+                    () -> survivors.stream()
+                            .allMatch(node -> Set.copyOf(view(node)).equals(Set.copyOf(survivors))),
+                    this::views);
+        } finally {
+            last.resume();
+            coordinator.start(survivors.toArray(String[]::new));
+        }
+    }
+
     private boolean allSeeEachOther() {
         return seeEachOther(ALL);
     }
@@ -70,7 +105,14 @@ class RejoinTest {
     }
 
     private List<List<String>> views() {
-        return SITE.stream().map(node -> NodeRuntime.view(lab, node)).toList();
+        return SITE.stream().map(this::view).toList();
+    }
+
+    /** Returns the nodes in the view of a node, without the name of their site. */
+    private List<String> view(String node) {
+        return NodeRuntime.view(lab, node).stream()
+                .map(member -> member.replace(":a", ""))
+                .toList();
     }
 
     /** Returns the age of one node's news of another node, in milliseconds. */

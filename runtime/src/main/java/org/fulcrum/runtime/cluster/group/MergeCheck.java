@@ -31,6 +31,9 @@ final class MergeCheck extends Protocol {
      */
     private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(60);
 
+    /** An attempt can lack a view that the next one has again, so the start of a wait is kept for this time. */
+    private static final Duration MAX_AGE = Duration.ofMinutes(10);
+
     private final LongSupplier nanoClock;
     private final Map<ViewId, Long> awaitedSinceNanos = new HashMap<>();
 
@@ -72,21 +75,16 @@ final class MergeCheck extends Protocol {
     /** Without the view of a coordinator, JGroups treats each of its members as a separate group. */
     private synchronized boolean awaitsCoordinator(Map<Address, View> viewsByMember) {
         long now = nanoClock.getAsLong();
-        List<ViewId> awaited = viewsByMember.values().stream()
-                .filter(view -> isLarge(view) && !viewsByMember.containsKey(view.getCoord()))
-                .map(View::getViewId)
+        awaitedSinceNanos.values().removeIf(since -> now - since > MAX_AGE.toNanos());
+        List<Long> starts = viewsByMember.values().stream()
+                .filter(view -> Watchers.isLarge(view.getMembers()) && !viewsByMember.containsKey(view.getCoord()))
+                .map(view -> awaitedSinceNanos.computeIfAbsent(view.getViewId(), _ -> now))
                 .toList();
-        awaitedSinceNanos.keySet().retainAll(awaited);
-        awaited.forEach(view -> awaitedSinceNanos.putIfAbsent(view, now));
-        return awaitedSinceNanos.values().stream().anyMatch(since -> now - since < COORDINATOR_TIMEOUT.toNanos());
-    }
-
-    private static boolean isLarge(View view) {
-        return view.size() > Watchers.SMALL_GROUP;
+        return starts.stream().anyMatch(since -> now - since < COORDINATOR_TIMEOUT.toNanos());
     }
 
     private void setTimeoutFor(Collection<View> views) {
-        boolean isLarge = views.stream().anyMatch(MergeCheck::isLarge);
+        boolean isLarge = views.stream().anyMatch(view -> Watchers.isLarge(view.getMembers()));
         membership().setMergeTimeout((isLarge ? LARGE_TIMEOUT : SMALL_TIMEOUT).toMillis());
     }
 }

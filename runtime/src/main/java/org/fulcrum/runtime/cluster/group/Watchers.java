@@ -23,6 +23,10 @@ final class Watchers {
 
     private Watchers() {}
 
+    static boolean isLarge(List<Address> view) {
+        return view.size() > SMALL_GROUP;
+    }
+
     /**
      * Returns the watchers of a view. The list is empty if all members watch each other, as those of release 0.2 do.
      */
@@ -30,7 +34,7 @@ final class Watchers {
         boolean hasOldNode = view.stream()
                 .flatMap(member -> NodeAddress.releaseOf(member).stream())
                 .anyMatch(release -> !NodeRelease.V0_2.isBefore(release));
-        return view.size() <= SMALL_GROUP || hasOldNode ? List.of() : List.copyOf(view.subList(0, COUNT));
+        return isLarge(view) && !hasOldNode ? List.copyOf(view.subList(0, COUNT)) : List.of();
     }
 
     /**

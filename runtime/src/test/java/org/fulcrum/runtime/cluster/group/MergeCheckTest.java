@@ -68,6 +68,18 @@ class MergeCheckTest {
     }
 
     @Test
+    void attemptWithoutTheLargeGroupDoesNotProlongTheWait() {
+        mergeWithoutCoordinatorOf(large);
+        nanos.set(Duration.ofSeconds(30).toNanos());
+        check.up(new Event(Event.MERGE, Map.of(single.getCoord(), single)));
+        merges.clear();
+
+        nanos.set(Duration.ofSeconds(60).toNanos());
+        mergeWithoutCoordinatorOf(large);
+        assertEquals(1, merges.size());
+    }
+
+    @Test
     void memberOfASmallGroupMergesAlthoughItsCoordinatorHasDied() {
         mergeWithoutCoordinatorOf(view(3));
 
