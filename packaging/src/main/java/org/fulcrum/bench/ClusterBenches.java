@@ -3,6 +3,7 @@ package org.fulcrum.bench;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.bench.chart.Goal;
@@ -10,6 +11,7 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Programs;
+import org.fulcrum.lab.Waits;
 
 /**
  * Measures how long a cluster needs for a job, with and without automatic moves. Each bench starts its own lab. The
@@ -19,7 +21,7 @@ final class ClusterBenches {
     private static final String FIRST_NODE = "n1";
     private static final String JOINING_NODE = "n3";
     private static final int JOIN_PROGRAMS = 6;
-    private static final long WORK_TIMEOUT_NANOS = 60_000_000_000L;
+    private static final Duration WORK_TIMEOUT = Duration.ofSeconds(60);
 
     /**
      * Number of nodes. All nodes together get slightly less than two processors. The rest is for other work of this
@@ -33,7 +35,7 @@ final class ClusterBenches {
     private static final double SHORT_WORK_RATIO = 0.2;
 
     private static final long CALIBRATION_ROUNDS = 100_000_000;
-    private static final long POLICY_TIMEOUT_NANOS = 30_000_000_000L;
+    private static final Duration POLICY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final int PRESSURE_NODES = 3;
     private static final double PRESSURE_CPUS = 0.5;
@@ -170,30 +172,25 @@ final class ClusterBenches {
     }
 
     /** Waits until the first node reports that a process runs on {@code node}. */
-    private static void awaitWork(Lab lab, String node) throws InterruptedException {
+    private static void awaitWork(Lab lab, String node) {
         LabNode first = LabNode.of(lab, FIRST_NODE);
-        long deadline = System.nanoTime() + WORK_TIMEOUT_NANOS;
-        while (first.processes().stream()
-                .noneMatch(p -> p.get("node").getAsString().equals(node))) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError(node + " still has no process after 60 s");
-            }
-            Thread.sleep(50);
-        }
+        Waits.until(
+                node + " has a process",
+                WORK_TIMEOUT,
+                () -> first.processes().stream()
+                        .anyMatch(p -> p.get("node").getAsString().equals(node)));
     }
 
     /** Sets how far the cluster acts automatically, and waits until all nodes know the setting. */
-    private static void setAutomation(Lab lab, String level) throws InterruptedException {
+    private static void setAutomation(Lab lab, String level) {
         lab.fulcrum(FIRST_NODE, "policy", "automation=" + level).requireSuccess();
-        long deadline = System.nanoTime() + POLICY_TIMEOUT_NANOS;
+
         for (JsonElement node : lab.json(FIRST_NODE, "nodes").getAsJsonArray()) {
             String name = node.getAsJsonObject().get("name").getAsString();
-            while (!automationOf(lab, name).equals(level)) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new AssertionError(name + " has not received the setting automation=" + level);
-                }
-                Thread.sleep(100);
-            }
+            Waits.until(
+                    name + " has the setting automation=" + level,
+                    POLICY_TIMEOUT,
+                    () -> automationOf(lab, name).equals(level));
         }
     }
 

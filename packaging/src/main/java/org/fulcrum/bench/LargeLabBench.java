@@ -35,11 +35,12 @@ final class LargeLabBench {
             Files.deleteIfExists(picture);
             Process console = startConsole(picture);
             try {
-                while (!Files.exists(picture)) {
-                    if (!console.isAlive() || secondsSince(startNanos) > 2 * TIMEOUT.toSeconds()) {
-                        throw new IOException("the console has not shown all nodes; see " + picture + ".log");
-                    }
-                    Thread.sleep(500);
+                Waits.until(
+                        "the console has written " + picture,
+                        TIMEOUT,
+                        () -> Files.exists(picture) || !console.isAlive());
+                if (!Files.exists(picture)) {
+                    throw new IOException("the console has not shown all nodes; see " + picture + ".log");
                 }
                 System.err.println("bench: the picture of the console is " + picture);
                 rows.add(row("rolling reboot of 8 of 100 nodes, with a console", "s", reboot(lab)));
@@ -89,7 +90,7 @@ final class LargeLabBench {
                         Integer.toString(NODES))
                 .redirectErrorStream(true)
                 .redirectOutput(new File(picture + ".log"));
-        console.environment().put("FULCRUM_LAB", NAME);
+        console.environment().putAll(Map.of("FULCRUM_LAB", NAME, "FULCRUM_BUILT", "yes"));
         return console.start();
     }
 

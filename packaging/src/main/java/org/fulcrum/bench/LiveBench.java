@@ -287,9 +287,7 @@ final class LiveBench {
                 Duration.ofMinutes(3),
                 program,
                 List.of("--host", HOME + ":2", "-n", "2", program, "--messages", "1000000000", "--seconds", "120"));
-        while (job.ranks().size() < 2 && !job.hasEnded()) {
-            Thread.sleep(100);
-        }
+        job.awaitRanks(2);
         Thread.sleep(2000); // the start of MPI makes calls that need the home node
         JsonObject rank = job.ranks().getFirst();
         double[] pauses = new double[2 * samples];

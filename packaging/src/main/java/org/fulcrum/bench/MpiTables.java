@@ -141,9 +141,7 @@ final class MpiTables {
     private double run(JobAction treatment) throws IOException, InterruptedException {
         long start = System.nanoTime();
         MpiJob job = program.start(lab, "n1,n2,n3,n4");
-        while (job.ranks().size() < RANKS && !job.hasEnded()) {
-            Thread.sleep(POLL_INTERVAL_MILLIS);
-        }
+        job.awaitRanks(RANKS);
         treatment.apply(job);
         while (!job.hasEnded()) {
             Thread.sleep(POLL_INTERVAL_MILLIS);

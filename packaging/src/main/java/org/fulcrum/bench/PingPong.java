@@ -24,7 +24,6 @@ final class PingPong {
     static final String BANDWIDTH = "streamMegabytesPerSecond";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final long POLL_INTERVAL_MILLIS = 20;
 
     private final Lab lab;
     private final List<Integer> sizes;
@@ -100,12 +99,8 @@ final class PingPong {
                 .toList();
     }
 
-    private static void moveRanks(MpiJob job, List<String> targets) throws IOException, InterruptedException {
-        List<JsonObject> ranks = job.ranks();
-        while (ranks.size() < 2 && !job.hasEnded()) {
-            Thread.sleep(POLL_INTERVAL_MILLIS);
-            ranks = job.ranks();
-        }
+    private static void moveRanks(MpiJob job, List<String> targets) throws IOException {
+        List<JsonObject> ranks = job.awaitRanks(2);
         if (ranks.size() < 2) {
             throw new IOException(
                     "the job ended before its ranks started: " + job.end().errors());

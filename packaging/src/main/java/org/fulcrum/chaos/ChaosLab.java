@@ -3,15 +3,15 @@ package org.fulcrum.chaos;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -53,7 +53,7 @@ final class ChaosLab implements AutoCloseable {
     private final AtomicInteger runs = new AtomicInteger();
 
     /** Starts the lab, and runs each program once without moves. No program starts on a virtual machine. */
-    ChaosLab(ChaosOptions options) throws InterruptedException {
+    ChaosLab(ChaosOptions options) {
         this.hasVm = options.vm();
         lab = up(options);
         homes = Chaos.NODES.stream()
@@ -62,7 +62,7 @@ final class ChaosLab implements AutoCloseable {
         try {
             inParallel(homes(), this::installPrograms);
             inParallel(programs(), this::recordExpected);
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (RuntimeException e) {
             lab.close();
             throw e;
         }
@@ -140,29 +140,12 @@ final class ChaosLab implements AutoCloseable {
         expected.put(p.name(), run.finish(END_TIMEOUT));
     }
 
-    private static <T> void inParallel(Collection<T> all, Consumer<T> job) throws InterruptedException {
-        Queue<T> remaining = new ConcurrentLinkedQueue<>(all);
-        Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
-        List<Thread> threads = new ArrayList<>();
-        for (int i = 0; i < THREADS; i++) {
-            threads.add(Thread.ofPlatform().start(() -> {
-                try {
-                    for (T next = remaining.poll(); next != null; next = remaining.poll()) {
-                        job.accept(next);
-                    }
-                } catch (RuntimeException e) {
-                    failures.add(e);
-                } catch (AssertionError e) {
-                    failures.add(new IllegalStateException(e.getMessage(), e));
-                }
-            }));
-        }
-        for (Thread thread : threads) {
-            thread.join();
-        }
-        RuntimeException failure = failures.poll();
-        if (failure != null) {
-            throw failure;
+    private static <T> void inParallel(Collection<T> all, Consumer<T> job) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
+            CompletableFuture.allOf(all.stream()
+                            .map(next -> CompletableFuture.runAsync(() -> job.accept(next), threads))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
         }
     }
 

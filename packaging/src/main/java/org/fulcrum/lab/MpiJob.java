@@ -36,6 +36,7 @@ public final class MpiJob {
     private final Lab lab;
     private final LabNode firstNode;
     private final String program;
+    private final Duration timeout;
     private final CompletableFuture<CommandResult> end;
     private final List<String> nodes;
     private final Set<String> excludedNodes = ConcurrentHashMap.newKeySet();
@@ -76,6 +77,7 @@ public final class MpiJob {
         this.lab = lab;
         this.nodes = List.copyOf(nodes);
         this.program = program;
+        this.timeout = timeout;
         firstNode = LabNode.of(lab, FIRST_NODE);
         // The lab runs all commands as root. Open MPI accepts this only with these variables.
         List<String> command =
@@ -94,6 +96,12 @@ public final class MpiJob {
                         && !p.get("command").getAsString().contains("mpirun")
                         && !p.get("residency").getAsString().equals("LOST"))
                 .toList();
+    }
+
+    /** Waits until this number of ranks runs, and returns the ranks. Returns fewer if the job has ended before. */
+    public List<JsonObject> awaitRanks(int count) {
+        Waits.until(count + " ranks are running", timeout, () -> hasEnded() || ranks().size() >= count);
+        return ranks();
     }
 
     /** Returns true if mpirun has ended. */

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,7 +20,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
  */
 public final class NodeRuntime {
 
-    private static final long POLL_INTERVAL_NANOS = 100_000_000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Pattern VIEW = Pattern.compile(" sees \\d+ members: \\[(.*)]");
 
     private final Lab lab;
@@ -141,12 +141,11 @@ public final class NodeRuntime {
 
     /** Waits until all threads of the runtime are paused. On a busy machine, they run for a while after SIGSTOP. */
     public void awaitPaused() {
-        long deadline = System.nanoTime() + timeout.toNanos();
         find();
-        while (!ProcFs.threads((int) pid).stream()
-                .allMatch(tid -> ProcFs.state(tid).orElse('T') == 'T')) {
-            pollOrFail(deadline, "was not paused");
-        }
+        await(
+                "is paused",
+                () -> ProcFs.threads((int) pid).stream()
+                        .allMatch(tid -> ProcFs.state(tid).orElse('T') == 'T'));
     }
 
     /**
@@ -167,10 +166,7 @@ public final class NodeRuntime {
     public <T> T holdAt(Enum<?> point, Supplier<T> start) {
         setFaultPoint(point.name(), "hold");
         T move = start.get();
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!Files.exists(heldFile())) {
-            pollOrFail(deadline, "did not reach " + point);
-        }
+        await("reaches " + point, () -> Files.exists(heldFile()));
         return move;
     }
 
@@ -204,12 +200,11 @@ public final class NodeRuntime {
 
     /** Waits until the runtime has ended and all its sockets are closed. Only then can other nodes notice the end. */
     public void awaitEnd() {
-        long deadline = System.nanoTime() + timeout.toNanos();
         // The first thread may be a zombie while other threads of the process still have its sockets open.
-        while (!state().isEmpty()
-                && !(state().startsWith("Z") && ProcFs.threads((int) pid).size() <= 1)) {
-            pollOrFail(deadline, "did not end");
-        }
+        await(
+                "ends",
+                () -> state().isEmpty()
+                        || (state().startsWith("Z") && ProcFs.threads((int) pid).size() <= 1));
     }
 
     /**
@@ -247,10 +242,9 @@ public final class NodeRuntime {
      * delayed messages arrive first.
      */
     public void awaitConnected(String... others) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!Arrays.stream(others).allMatch(other -> sees(node, other) && sees(other, node))) {
-            pollOrFail(deadline, "did not connect to the other nodes");
-        }
+        await(
+                "connects to the other nodes",
+                () -> Arrays.stream(others).allMatch(other -> sees(node, other) && sees(other, node)));
     }
 
     private boolean sees(String one, String other) {
@@ -261,12 +255,10 @@ public final class NodeRuntime {
         }
     }
 
-    private void pollOrFail(long deadline, String problem) {
-        if (System.nanoTime() - deadline > 0) {
+    private void await(String what, BooleanSupplier condition) {
+        Waits.until("the runtime of " + node + " " + what, timeout, POLL_INTERVAL, condition, () -> {
             List<String> log = logLines(lab, node);
-            throw new IllegalStateException("the runtime of " + node + " " + problem + " within " + timeout.toSeconds()
-                    + " s; its log ends with " + log.subList(Math.max(0, log.size() - 3), log.size()));
-        }
-        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+            return "(its log ends with " + log.subList(Math.max(0, log.size() - 3), log.size()) + ")";
+        });
     }
 }

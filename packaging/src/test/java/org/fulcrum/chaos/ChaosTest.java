@@ -32,7 +32,7 @@ class ChaosTest {
 
     private final ChaosLab lab;
 
-    ChaosTest() throws InterruptedException {
+    ChaosTest() {
         lab = new ChaosLab(ChaosOptions.parse());
     }
 

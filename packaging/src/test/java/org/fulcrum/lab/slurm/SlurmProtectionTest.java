@@ -117,11 +117,7 @@ class SlurmProtectionTest extends SlurmSite {
     @ParameterizedTest
     @CsvSource({"0, true", "60, false"})
     void jobContinuesAfterItsPreemption(int graceSeconds, boolean rollsBack) throws IOException {
-        try (Closeable _ = configure(
-                        "PreemptType=preempt/partition_prio",
-                        "PreemptMode=REQUEUE",
-                        "PartitionName=low Nodes=n1 PriorityTier=0 GraceTime=" + graceSeconds,
-                        "PartitionName=high Nodes=n1 PriorityTier=9");
+        try (Closeable _ = allowPreemption(graceSeconds);
                 BatchJob job = start("-p low -c 2 -t 20")) {
             String urgent = job.submit("-p high -J filler -o /dev/null --wrap 'touch urgent; exec sleep 600'");
             job.await("urgent");

@@ -120,6 +120,15 @@ abstract class SlurmSite {
         return append(lab.stateDirectory().resolve("slurm/slurm.conf"), () -> run("scontrol reconfigure"), lines);
     }
 
+    /** Lets the partition {@code high} preempt {@code low} on n1, until the result is closed. */
+    final Closeable allowPreemption(int graceSeconds) throws IOException {
+        return configure(
+                "PreemptType=preempt/partition_prio",
+                "PreemptMode=REQUEUE",
+                "PartitionName=low Nodes=n1 PriorityTier=0 GraceTime=" + graceSeconds,
+                "PartitionName=high Nodes=n1 PriorityTier=9");
+    }
+
     /** Adds lines to the configuration of a node until the result is closed. */
     final Closeable configureNode(String node, String... lines) throws IOException {
         return append(

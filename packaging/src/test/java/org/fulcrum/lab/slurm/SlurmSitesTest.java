@@ -113,17 +113,9 @@ class SlurmSitesTest extends SlurmSite {
         }
     }
 
-    private Closeable allowPreemption() throws IOException {
-        return configure(
-                "PreemptType=preempt/partition_prio",
-                "PreemptMode=REQUEUE",
-                "PartitionName=low Nodes=n1 PriorityTier=0 GraceTime=60",
-                "PartitionName=high Nodes=n1 PriorityTier=9");
-    }
-
     @Test
     void eventsShowWhyAPreemptedJobWasNotStored() throws IOException {
-        try (Closeable _ = allowPreemption();
+        try (Closeable _ = allowPreemption(60);
                 BatchJob job = new BatchJob(lab, "-p low -c 2 -t 20 --open-mode truncate", SCRIPT)) {
             job.submit("-p high -J filler -o /dev/null --wrap 'exec sleep 600'");
             awaitText("would lose its output in a requeue", "fulcrum events");
@@ -132,7 +124,7 @@ class SlurmSitesTest extends SlurmSite {
 
     @Test
     void preemptedJobContinuesLater() throws IOException {
-        try (Closeable _ = allowPreemption();
+        try (Closeable _ = allowPreemption(60);
                 BatchJob job = new BatchJob(lab, "-p low -c 2 -t 20", SCRIPT)) {
             String urgent = job.submit("-p high -J filler -o /dev/null --wrap 'touch urgent; exec sleep 600'");
             job.await("urgent");
