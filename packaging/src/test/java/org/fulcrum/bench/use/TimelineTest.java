@@ -37,6 +37,6 @@ class TimelineTest {
                 .newDocumentBuilder()
                 .parse(new ByteArrayInputStream(chart.getBytes(StandardCharsets.UTF_8)));
         assertEquals(6, picture.getElementsByTagName("path").getLength());
-        assertTrue(chart.contains("Jobs 60 %, idle 20 %, runtimes 15.0 %, calls 5.0 %; 1 moves"), chart);
+        assertTrue(chart.contains("Jobs 60 %, idle 20 %, runtimes 15.0 %, calls 5.0 %; moves: 1,"), chart);
     }
 }
