@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <sys/ptrace.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -19,13 +21,17 @@
 #include "changes.h"
 #include "filter.h"
 #include "guard.h"
+#include "holders.h"
+#include "left_directories.h"
 #include "processes.h"
+#include "running_calls.h"
 #include "tracer.h"
 #include "undo_log.h"
 
 enum { PAGE_BYTES = 4096, MAX_VECTORS = 1024 };
 
 static const struct seccomp_notif *call;
+static struct seccomp_notif_resp *answer;
 static struct target first, second;
 
 /* Reads up to the first page that the caller lacks. Returns the number of bytes. Most callers need no capability. */
@@ -84,6 +90,16 @@ static struct target *name_at(struct target *target, uint64_t directory, uint64_
 	return of_path(target, directory, address, AT_SYMLINK_NOFOLLOW);
 }
 
+/* Permission to write is not a write. */
+static unsigned use_of(uint64_t flags)
+{
+	if ((flags & O_TRUNC) != 0)
+		return USE_STREAM;
+	if ((flags & (O_ACCMODE | O_APPEND)) == O_RDWR)
+		return USE_UPDATE | ((flags & O_EXCL) == 0 ? USE_SHAREABLE : 0);
+	return USE_STREAM | ((flags & O_APPEND) != 0 ? USE_SHAREABLE : 0);
+}
+
 static void prepare_open(uint64_t directory, uint64_t address, uint64_t flags)
 {
 	bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL), writes = (flags & O_ACCMODE) != O_RDONLY;
@@ -94,10 +110,11 @@ static void prepare_open(uint64_t directory, uint64_t address, uint64_t flags)
 	of_path(&first, directory, address, is_exclusive || (flags & O_NOFOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0);
 	tracer_note_open((pid_t)call->pid, first.is_pipe);
 	if ((flags & O_CREAT) != 0)
-		before_creation(&first, false);
+		before_creation(&first, false, use_of(flags));
 	/* The log must have all bytes that write(2) can reach, because that call does not wait. */
 	if (!is_exclusive && S_ISREG(first.status.st_mode) && (writes || (flags & O_TRUNC) != 0))
-		before_content(&first, 0, (flags & (O_APPEND | O_TRUNC)) == O_APPEND ? 0 : TO_THE_END);
+		before_content(&first, 0, (flags & (O_APPEND | O_TRUNC)) == O_APPEND ? 0 : TO_THE_END,
+			       use_of(flags) | ((flags & O_TRUNC) != 0 ? USE_WRITE : 0));
 }
 
 static long long number_of(pid_t tid, int fd, const char *key, int base)
@@ -123,7 +140,16 @@ static bool find_written(pid_t tid, int fd)
 static void prepare_range(uint64_t fd, uint64_t from, uint64_t bytes)
 {
 	if (find_written((pid_t)call->pid, (int)fd))
-		before_content(&first, (int64_t)from, bytes > TO_THE_END - (from & TO_THE_END) ? TO_THE_END : (int64_t)(from + bytes));
+		before_content(&first, (int64_t)from, bytes > TO_THE_END - (from & TO_THE_END) ? TO_THE_END : (int64_t)(from + bytes),
+			       USE_WRITE);
+}
+
+/* mremap(2) can extend a mapping, and mprotect(2) can make it writable. */
+static void prepare_mapped(struct target *file, int64_t offset, bool is_writable)
+{
+	if (file->state >= TARGET_PRESENT)
+		writers_note_mapping();
+	before_content(file, offset, TO_THE_END, USE_SHAREABLE | (is_writable ? USE_WRITE : USE_UPDATE));
 }
 
 /* `ends_append` means that the descriptor may lose O_APPEND. */
@@ -132,7 +158,8 @@ static void prepare_offset(pid_t tid, int fd, int64_t offset, int whence, bool e
 	if (!find_written(tid, fd))
 		return;
 	offset += whence == SEEK_CUR ? number_of(tid, fd, "pos:", 10) : whence == SEEK_END ? first.status.st_size : 0;
-	before_content(&first, offset, ends_append || (number_of(tid, fd, "flags:", 8) & O_APPEND) == 0 ? TO_THE_END : 0);
+	before_content(&first, offset, ends_append || (number_of(tid, fd, "flags:", 8) & O_APPEND) == 0 ? TO_THE_END : 0,
+		       USE_STREAM);
 }
 
 static void prepare_vectors(const __u64 *a)
@@ -162,7 +189,7 @@ static void prepare_socket(uint64_t address, uint64_t bytes)
 	read_memory(address, &name, bytes < sizeof(name.socket) ? bytes : sizeof(name.socket));
 	if (name.socket.sun_family == AF_UNIX && *name.socket.sun_path != '\0') {
 		target_of_path(&first, (pid_t)call->pid, AT_FDCWD, name.socket.sun_path, false);
-		before_creation(&first, false);
+		before_creation(&first, false, 0);
 	}
 }
 
@@ -189,7 +216,26 @@ static void prepare_action(int signal, uint64_t address)
 /* Without a path, these calls mean the descriptor. */
 static void prepare_status(uint64_t directory, uint64_t address, uint64_t flags)
 {
-	before_content(address == 0 ? of_descriptor((pid_t)call->pid, (int)directory) : of_path(&first, directory, address, flags), 0, 0);
+	before_content(address == 0 ? of_descriptor((pid_t)call->pid, (int)directory) : of_path(&first, directory, address, flags), 0, 0,
+		       USE_WRITE);
+}
+
+static void prepare_creation(const struct target *name, bool is_directory)
+{
+	if (is_directory && name->state >= TARGET_ABSENT && left_directory_take(name->path) && name->state == TARGET_PRESENT &&
+	    S_ISDIR(name->status.st_mode))
+		answer->flags = 0;
+	else
+		before_creation(name, is_directory, 0);
+}
+
+/* A thread has only one tracer. The caller itself can be released only after its call, so it repeats the call. */
+static void prepare_trace(uint64_t request, pid_t inner_tid)
+{
+	if (request != PTRACE_TRACEME)
+		tracer_release_inner(inner_tid);
+	else if (tracer_release_soon((pid_t)call->pid))
+		*answer = (struct seccomp_notif_resp){.id = call->id, .error = -ERESTARTNOINTR};
 }
 
 static void prepare_names(int number, const __u64 *a)
@@ -199,14 +245,14 @@ static void prepare_names(int number, const __u64 *a)
 	switch (number) {
 	case SYS_mkdir:
 	case SYS_mknod:
-		return before_creation(name_at(&first, here, a[0]), number == SYS_mkdir);
+		return prepare_creation(name_at(&first, here, a[0]), number == SYS_mkdir);
 	case SYS_mkdirat:
 	case SYS_mknodat:
-		return before_creation(name_at(&first, a[0], a[1]), number == SYS_mkdirat);
+		return prepare_creation(name_at(&first, a[0], a[1]), number == SYS_mkdirat);
 	case SYS_symlink:
-		return before_creation(name_at(&first, here, a[1]), false);
+		return prepare_creation(name_at(&first, here, a[1]), false);
 	case SYS_symlinkat:
-		return before_creation(name_at(&first, a[1], a[2]), false);
+		return prepare_creation(name_at(&first, a[1], a[2]), false);
 	case SYS_link:
 		return before_link(name_at(&first, here, a[0]), name_at(&second, here, a[1]));
 	case SYS_linkat:
@@ -229,7 +275,7 @@ static void prepare_names(int number, const __u64 *a)
 	}
 }
 
-void calls_prepare(const struct seccomp_notif *waiting)
+void calls_prepare(const struct seccomp_notif *waiting, struct seccomp_notif_resp *response)
 {
 	const uint64_t here = (uint64_t)AT_FDCWD;
 	const __u64 *a = waiting->data.args;
@@ -238,11 +284,15 @@ void calls_prepare(const struct seccomp_notif *waiting)
 	uint64_t offset = 0;
 
 	call = waiting;
+	answer = response;
+	running_calls_begin(tid, call->data.nr);
 	if (call->data.arch != AUDIT_ARCH_X86_64 || !filter_may_hold(call->data.nr))
 		return undo_log_give_up("process %u is a 32-bit program", call->pid);
 	switch (call->data.nr) {
 	case SYS_rt_sigaction:
 		return prepare_action((int)a[0], a[1]);
+	case SYS_ptrace:
+		return prepare_trace(a[0], (pid_t)a[1]);
 	case SYS_open:
 		return prepare_open(here, a[0], a[1]);
 	case SYS_creat:
@@ -259,7 +309,7 @@ void calls_prepare(const struct seccomp_notif *waiting)
 	case SYS_fcntl:
 		return (a[2] & O_APPEND) != 0 ? (void)0 : prepare_offset(tid, (int)a[0], 0, SEEK_CUR, true);
 	case SYS_mmap:
-		return prepare_range(a[4], a[5], TO_THE_END); /* mremap(2) can extend the mapping */
+		return find_written(tid, (int)a[4]) ? prepare_mapped(&first, (int64_t)a[5], (a[2] & PROT_WRITE) != 0) : (void)0;
 	case SYS_pwrite64:
 		return prepare_range(a[0], a[3], a[2]);
 	case SYS_pwritev:
@@ -276,7 +326,7 @@ void calls_prepare(const struct seccomp_notif *waiting)
 	case SYS_ftruncate:
 		return prepare_range(a[0], a[1], TO_THE_END);
 	case SYS_truncate:
-		return before_content(of_path(&first, here, a[0], 0), (int64_t)a[1], TO_THE_END);
+		return before_content(of_path(&first, here, a[0], 0), (int64_t)a[1], TO_THE_END, USE_WRITE);
 	case SYS_chmod:
 	case SYS_utime:
 	case SYS_utimes:
@@ -296,36 +346,17 @@ void calls_prepare(const struct seccomp_notif *waiting)
 
 static void prepare_descriptor(pid_t pid, int fd)
 {
-	prepare_offset(pid, fd, 0, SEEK_CUR, false);
+	if (find_written(pid, fd)) {
+		long long flags = number_of(pid, fd, "flags:", 8), offset = number_of(pid, fd, "pos:", 10);
+
+		before_content(&first, offset, (flags & O_APPEND) == 0 ? TO_THE_END : 0, use_of((uint64_t)flags) | (offset != 0 ? USE_STREAM : 0));
+	}
 }
 
-/* mprotect(2) can make any shared mapping writable, if its file was open for writing. */
-static void prepare_mappings(pid_t pid)
+static void prepare_mapping(const struct mapping *mapping)
 {
-	char path[96], *line = NULL, text[PATH_MAX], access[8];
-	unsigned long start, end, offset;
-	size_t size_bytes = 0;
-	struct stat link;
-	FILE *maps;
-
-	snprintf(path, sizeof(path), "/proc/%d/maps", (int)pid);
-	maps = fopen(path, "re");
-	while (maps != NULL && getline(&line, &size_bytes, maps) > 0) {
-		ssize_t length;
-
-		if (sscanf(line, "%lx-%lx %7s %lx", &start, &end, access, &offset) != 4 || access[3] != 's')
-			continue;
-		snprintf(path, sizeof(path), "/proc/%d/map_files/%lx-%lx", (int)pid, start, end);
-		length = lstat(path, &link) == 0 && (link.st_mode & S_IWUSR) != 0 ? readlink(path, text, sizeof(text) - 1) : 0;
-		if (length > 0 && *text == '/') {
-			text[length] = '\0';
-			target_of_path(&first, pid, AT_FDCWD, text, false);
-			before_content(&first, (int64_t)offset, TO_THE_END);
-		}
-	}
-	free(line);
-	if (maps != NULL)
-		fclose(maps);
+	target_of_path(&first, mapping->pid, AT_FDCWD, mapping->path, false);
+	prepare_mapped(&first, mapping->offset, mapping->is_writable);
 }
 
 void calls_prepare_open_files(pid_t pid)
@@ -334,5 +365,5 @@ void calls_prepare_open_files(pid_t pid)
 		return;
 	if (!process_for_each(pid, "fd", prepare_descriptor))
 		undo_log_give_up("process %d has other rights than its user, or hides its files", (int)pid);
-	prepare_mappings(pid);
+	holders_scan_mappings(pid, prepare_mapping);
 }

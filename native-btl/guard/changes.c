@@ -8,87 +8,49 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/sendfile.h>
-#include <sysexits.h>
 #include <unistd.h>
 
+#include "hard_links.h"
+#include "holders.h"
+#include "new_names.h"
+#include "running_calls.h"
+#include "support.h"
 #include "undo_log.h"
 
-enum { BLOCK_BYTES = 64 << 10, MAX_KNOWN = 1 << 20 };
+enum { BLOCK_BYTES = 64 << 10 };
 
-/* The log's knowledge of a file. A file is new if the job has created it since the checkpoint. */
-struct file {
-	dev_t device;
-	ino_t inode;
-	bool is_new, has_status, is_saved;
-	off_t old_size;
-	void *blocks;	 /* the numbers of the blocks that the log has, plus 1 */
-	off_t complete;	 /* the log has all blocks from this one on */
-	void *new_names; /* of a directory: the names that have a record, and can only lead to new files */
-};
-
-static void *files;
-static long known;
+static pid_t keeper;
 static int64_t copy_limit, copied;
-
-static int compare_files(const void *first, const void *second)
-{
-	const struct file *a = first, *b = second;
-
-	return a->inode != b->inode ? (a->inode > b->inode) - (a->inode < b->inode) : (a->device > b->device) - (a->device < b->device);
-}
-
-static int compare_names(const void *first, const void *second)
-{
-	return strcmp(first, second);
-}
 
 static int compare_numbers(const void *first, const void *second)
 {
-	return (first > second) - (first < second);
+	return ORDER(first, second);
 }
 
-static void keep(void *unused)
+bool changes_check(void)
 {
-	(void)unused;
+	bool is_undecided;
+
+	running_calls_update();
+	if (!undo_log_is_whole())
+		return false;
+	new_names_find_files();
+	is_undecided = writers_check(keeper);
+	return new_names_settle() || is_undecided;
 }
 
-static void free_file(void *file)
+/* The earlier log counts until the commit of the checkpoint, so it must know the results of its last calls. */
+void changes_begin(pid_t keeper_pid, int64_t copy_limit_bytes)
 {
-	tdestroy(((struct file *)file)->blocks, keep);
-	tdestroy(((struct file *)file)->new_names, free);
-	free(file);
-}
-
-void changes_begin(int64_t copy_limit_bytes)
-{
-	tdestroy(files, free_file);
-	files = NULL;
-	known = copied = 0;
+	running_calls_clear();
+	changes_check();
+	running_calls_clear();
+	writers_clear();
+	new_names_clear();
+	known_files_clear();
+	keeper = keeper_pid;
+	copied = 0;
 	copy_limit = copy_limit_bytes;
-}
-
-static void *require(void *memory)
-{
-	if (memory == NULL)
-		_exit(EX_OSERR);
-	return memory;
-}
-
-static void count_known(void)
-{
-	if (++known == MAX_KNOWN)
-		undo_log_give_up("it has changed more than %d files since the checkpoint", MAX_KNOWN);
-}
-
-static struct file *file_of(const struct stat *status)
-{
-	struct file key = {.device = status->st_dev, .inode = status->st_ino}, **found = tfind(&key, &files, compare_files);
-
-	if (found == NULL) {
-		found = require(tsearch(memcpy(require(malloc(sizeof(key))), &key, sizeof(key)), &files, compare_files));
-		count_known();
-	}
-	return *found;
 }
 
 static const char *name_of(const struct target *target)
@@ -96,29 +58,28 @@ static const char *name_of(const struct target *target)
 	return strrchr(target->path, '/') + 1;
 }
 
-static bool is_new_name(const struct target *target)
+/* Returns whether a rollback will only remove a file, and needs neither its bytes nor its names. */
+static bool is_disposable(const struct file *file)
 {
-	return tfind(name_of(target), &file_of(&target->directory)->new_names, compare_names) != NULL;
+	return (file->facts & FILE_NEW) != 0 && !S_ISDIR(file->mode) && file->other_writes == 0;
 }
 
-/* From now on, the name may lead to an old file or to a directory. */
-static void forget_name(const struct target *target)
+/* Only the server knows what other nodes have done to a file that the job has not open. */
+static struct file *note_use(struct target *target, unsigned use)
 {
-	void **names = &file_of(&target->directory)->new_names;
-	char **found = tfind(name_of(target), names, compare_names), *name = found == NULL ? NULL : *found;
+	struct file *file = known_file_of(target);
 
-	tdelete(name_of(target), names, compare_names);
-	free(name);
+	if (S_ISREG(file->mode) && (file->facts & FILE_OPEN) == 0)
+		target_refresh(target);
+	writers_note(file, target, use);
+	return file;
 }
 
-static bool is_new(const struct target *target)
+static void record_name(enum undo_kind kind, struct file *file, const char *path, const struct stat *status, const char *text)
 {
-	struct file *file = file_of(&target->status);
-
-	if (S_ISDIR(target->status.st_mode))
-		return false;
-	file->is_new |= target->state == TARGET_PRESENT && is_new_name(target);
-	return file->is_new;
+	writers_introduce(file);
+	undo_log_add(kind, file->serial, path, status, 0, text, strlen(text));
+	new_names_need_records();
 }
 
 static bool may_copy(const char *path, int64_t bytes)
@@ -150,7 +111,7 @@ static void save_blocks(const struct target *target, struct file *file, off_t fi
 		if (length < 0)
 			give_up_saving(target->path);
 		else if (may_copy(target->path, length))
-			undo_log_add(UNDO_BYTES, target->path, &target->status, block * BLOCK_BYTES, bytes, (size_t)length);
+			undo_log_add(UNDO_BYTES, file->serial, target->path, &target->status, block * BLOCK_BYTES, bytes, (size_t)length);
 		copied += length;
 	}
 	if (fd >= 0)
@@ -162,28 +123,41 @@ static off_t blocks_for(int64_t bytes)
 	return bytes / BLOCK_BYTES + (bytes % BLOCK_BYTES != 0);
 }
 
-void before_content(const struct target *target, int64_t from, int64_t to)
+static void before_nameless_content(const struct target *target, bool overwrites)
+{
+	const struct file *file;
+
+	new_names_find_files();
+	file = known_file_of(target);
+	if (file->watch != NULL)
+		writers_note_call(file->watch);
+	if ((file->facts & FILE_NEW) == 0 && (!file->is_saved || target->status.st_nlink > 1 || overwrites))
+		undo_log_give_up("it changes %s, which has another name", target->path);
+}
+
+void before_content(struct target *target, int64_t from, int64_t to, unsigned use)
 {
 	mode_t mode = target->status.st_mode;
 	struct file *file;
 
-	if (!undo_log_is_whole() || target->state < TARGET_PRESENT || S_ISLNK(mode) || is_new(target))
+	if (!undo_log_is_whole() || target->state < TARGET_PRESENT || S_ISLNK(mode))
 		return;
-	file = file_of(&target->status);
-	if (target->state == TARGET_NAMELESS) {
-		if (!file->is_saved || target->status.st_nlink > 1 || from < to)
-			undo_log_give_up("it changes %s, which has another name", target->path);
+	if (target->state == TARGET_NAMELESS)
+		return before_nameless_content(target, from < to);
+	/* A call for which the user lacks the right changes nothing. */
+	if (target->status.st_uid != geteuid() && access(target->path, W_OK) != 0 && !known_file_of(target)->has_status)
 		return;
-	}
-	/* A directory may have got the inode of a regular file, and so its entry. */
-	if (!file->has_status || !S_ISREG(mode)) {
-		/* A call for which the user lacks the right changes nothing. */
-		if (target->status.st_uid != geteuid() && access(target->path, W_OK) != 0)
-			return;
+	file = note_use(target, use);
+	if ((file->facts & FILE_NEW) != 0 && !S_ISDIR(mode))
+		return;
+	if (!file->has_status) {
 		file->has_status = S_ISREG(mode);
 		file->old_size = S_ISREG(mode) ? target->status.st_size : 0;
 		file->complete = blocks_for(file->old_size);
-		undo_log_add(UNDO_STATUS, target->path, &target->status, file->old_size, NULL, 0);
+		writers_introduce(file);
+		undo_log_add(UNDO_STATUS, file->serial, target->path, &target->status, file->old_size, NULL, 0);
+		if (S_ISDIR(mode))
+			new_names_need_records();
 	}
 	if (from < 0 || from >= to || from >= file->old_size || from / BLOCK_BYTES >= file->complete)
 		return;
@@ -203,40 +177,43 @@ static bool may_change_directory(const struct target *name)
 	return access(directory, W_OK | X_OK) == 0;
 }
 
-static void record_creation(const struct target *name)
+/* Another thread's removal of the file may still come first. */
+static bool may_be_free(const struct target *name)
 {
-	undo_log_add(UNDO_CREATED, name->path, &name->directory, 0, NULL, 0);
+	const struct file *file = name->state == TARGET_PRESENT ? known_file_at(name->status.st_dev, name->status.st_ino) : NULL;
+
+	return name->state == TARGET_ABSENT || (file != NULL && (file->facts & FILE_REMOVING) != 0 && writers_has_calls(file));
 }
 
-void before_creation(const struct target *name, bool is_directory)
+void before_creation(const struct target *name, bool is_directory, unsigned use)
 {
-	if (!undo_log_is_whole() || name->state != TARGET_ABSENT)
-		return;
-	if (is_directory)
-		forget_name(name);
-	if (is_new_name(name) || !may_change_directory(name))
-		return;
-	record_creation(name);
-	if (!is_directory) {
-		require(tsearch(require(strdup(name_of(name))), &file_of(&name->directory)->new_names, compare_names));
-		count_known();
-	}
+	if (undo_log_is_whole() && may_be_free(name) && may_change_directory(name))
+		new_name_expect(name, is_directory, use);
 }
 
-void before_link(const struct target *file, const struct target *name)
+void before_link(struct target *target, const struct target *name)
 {
-	if (!undo_log_is_whole() || name->state != TARGET_ABSENT)
+	struct file *file;
+
+	if (target->state != TARGET_PRESENT)
+		return before_creation(name, false, 0);
+	if (!undo_log_is_whole() || name->state != TARGET_ABSENT || S_ISDIR(target->status.st_mode) ||
+	    target->status.st_dev != name->directory.st_dev || !may_change_directory(name))
 		return;
-	before_creation(name, false);
-	if (file->state >= TARGET_PRESENT && !is_new(file))
-		forget_name(name);
+	file = note_use(target, 0);
+	writers_note_path(file, name->path);
+	hard_link_note(target, name->path);
+	if (is_disposable(file))
+		new_name_record(name);
+	else
+		record_name(UNDO_LINKED, file, name->path, &target->status, target->path);
 }
 
-static bool copy_content(const struct target *name, const char *place)
+static bool copy_content(const struct file *file, const struct target *name, const char *place)
 {
 	int from = open(name->path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC), to = open(place, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	const struct file *file = file_of(&name->status);
-	off_t left = file->has_status && file->old_size < name->status.st_size ? file->old_size : name->status.st_size;
+	bool has_own_tail = file->has_status && file->old_size < name->status.st_size && file->other_writes == 0;
+	off_t left = has_own_tail ? file->old_size : name->status.st_size;
 	ssize_t sent = from < 0 || to < 0 || !may_copy(name->path, left) ? -1 : 1;
 	bool is_copied;
 
@@ -250,40 +227,52 @@ static bool copy_content(const struct target *name, const char *place)
 	return is_copied;
 }
 
-/* A file that may be open for writing gets a copy, because a link would change with it. */
-static bool save_file(const struct target *name, const char *place)
+/*
+ * A link keeps the inode, which SQLite needs. But the job would count that link under another name of the file, and the
+ * saved file would change with a descriptor of the job. Only a link can take back changes that other names show too.
+ */
+static bool may_save_link(const struct file *file, const struct target *name)
+{
+	if (name->status.st_nlink > 1)
+		return file->has_status;
+	return !(file->has_status || (file->facts & FILE_NEW) != 0) || !holders_exist(keeper, file);
+}
+
+static bool save_file(const struct file *file, const struct target *name, const char *place)
 {
 	char text[PATH_MAX] = "";
 
-	if ((!file_of(&name->status)->has_status || name->status.st_nlink > 1) && link(name->path, place) == 0)
+	if (may_save_link(file, name) && link(name->path, place) == 0)
 		return true;
 	if (S_ISLNK(name->status.st_mode))
 		return readlink(name->path, text, sizeof(text) - 1) > 0 && symlink(text, place) == 0;
-	return S_ISREG(name->status.st_mode) ? copy_content(name, place) : mknod(place, name->status.st_mode, 0) == 0;
+	return S_ISREG(name->status.st_mode) ? copy_content(file, name, place) : mknod(place, name->status.st_mode, 0) == 0;
 }
 
-void before_removal(const struct target *name, bool is_directory)
+void before_removal(struct target *name, bool is_directory)
 {
 	const char *place;
+	struct file *file;
 
 	if (!undo_log_is_whole() || name->state != TARGET_PRESENT || S_ISDIR(name->status.st_mode) != is_directory ||
-	    is_new(name) || !may_change_directory(name))
+	    !may_change_directory(name))
 		return;
-	if (is_directory) {
-		/* A later directory may get the same inode. */
-		struct file *directory = file_of(&name->status);
-
-		tdestroy(directory->new_names, free);
-		directory->new_names = NULL;
-		undo_log_add(UNDO_DIRECTORY, name->path, &name->status, 0, NULL, 0);
+	file = note_use(name, is_directory || name->status.st_nlink == 1 ? USE_REMOVAL : 0);
+	if (is_directory)
+		return record_name(UNDO_DIRECTORY, file, name->path, &name->status, "");
+	if (is_disposable(file))
 		return;
+	place = hard_link_of(name);
+	if (place != NULL) {
+		writers_note_path(file, place);
+		return record_name(UNDO_UNLINKED, file, name->path, &name->status, place);
 	}
 	place = undo_log_new_place();
-	if (save_file(name, place))
-		undo_log_add(UNDO_REMOVED, name->path, &name->status, 0, strrchr(place, '/') + 1, strlen(strrchr(place, '/') + 1));
+	if (save_file(file, name, place))
+		record_name(UNDO_REMOVED, file, name->path, &name->status, strrchr(place, '/') + 1);
 	else if (undo_log_is_whole())
 		give_up_saving(name->path);
-	file_of(&name->status)->is_saved = true;
+	file->is_saved = true;
 }
 
 /* The log must have no saved link for a rename that fails, because the job would see the further link. */
@@ -296,7 +285,22 @@ static bool can_rename(const struct target *from, const struct target *to, unsig
 	       (!replaces || ((flags & RENAME_NOREPLACE) == 0 && from->status.st_ino != to->status.st_ino));
 }
 
-void before_rename(const struct target *from, const struct target *to, unsigned flags)
+static void record_rename(struct target *from, const struct target *to)
+{
+	struct file *file;
+
+	if (S_ISDIR(from->status.st_mode))
+		new_names_find_files(); /* while their paths are valid */
+	file = note_use(from, 0);
+	writers_note_path(file, to->path);
+	/* An old file gets no further link, because gzip and xz refuse a file with two. */
+	if (!is_disposable(file))
+		record_name(UNDO_RENAMED, file, from->path, &from->status, to->path);
+	else if (may_change_directory(to) && (to->state == TARGET_ABSENT || !S_ISDIR(to->status.st_mode)))
+		new_name_record(to);
+}
+
+void before_rename(struct target *from, struct target *to, unsigned flags)
 {
 	bool is_directory = S_ISDIR(from->status.st_mode);
 
@@ -306,17 +310,11 @@ void before_rename(const struct target *from, const struct target *to, unsigned 
 		undo_log_give_up("it exchanges %s with another file", from->path);
 	} else if (from->state == TARGET_EXEMPT) {
 		before_removal(to, is_directory);
-		before_creation(to, is_directory);
+		new_name_expect(to, false, 0);
 	} else if (to->state == TARGET_EXEMPT && !is_directory) {
 		before_removal(from, false);
 	} else {
 		before_removal(to, is_directory);
-		if (is_new(from)) {
-			before_creation(to, false);
-			return;
-		}
-		/* The file gets no further link, because gzip and xz refuse a file with two. */
-		undo_log_add(UNDO_RENAMED, from->path, &from->status, 0, to->path, strlen(to->path));
-		forget_name(to);
+		record_rename(from, to);
 	}
 }

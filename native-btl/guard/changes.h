@@ -10,18 +10,25 @@
 #include <stdint.h>
 
 #include "target.h"
+#include "writers.h"
 
 #define TO_THE_END INT64_MAX
 
 /* Forgets what the earlier log has. The new log may copy at most this many bytes of files. */
-void changes_begin(int64_t copy_limit_bytes);
+void changes_begin(pid_t keeper, int64_t copy_limit_bytes);
 
-/* Precedes a change of the bytes in a range. With an empty range, only the size, the mode or the time may change. */
-void before_content(const struct target *file, int64_t from, int64_t to);
+/* Logs what has become of the files of earlier calls. Returns whether a further check must follow soon. */
+bool changes_check(void);
 
-void before_creation(const struct target *name, bool is_directory);
-void before_link(const struct target *file, const struct target *name);
-void before_removal(const struct target *name, bool is_directory);
-void before_rename(const struct target *from, const struct target *to, unsigned flags);
+/*
+ * Precedes a change of the bytes in a range. With an empty range, only the size, the mode or the time may change. `use` is
+ * for writers_note.
+ */
+void before_content(struct target *file, int64_t from, int64_t to, unsigned use);
+
+void before_creation(const struct target *name, bool is_directory, unsigned use);
+void before_link(struct target *file, const struct target *name);
+void before_removal(struct target *name, bool is_directory);
+void before_rename(struct target *from, struct target *to, unsigned flags);
 
 #endif

@@ -9,6 +9,7 @@
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <sys/mman.h>
+#include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -36,7 +37,8 @@ static const struct rule {
 	{SYS_openat, HAS_BIT, 2, CHANGING_OPEN}, {SYS_mmap, MAPS_FILE, 3, 0}, {SYS_lseek, MAY_REWIND, 1, 0},
 	{SYS_rt_sigaction, IS_ACTION, 1, 0}, {SYS_fcntl, EQUALS, 1, F_SETFL}, {SYS_ioctl, EQUALS, 1, FICLONE},
 	{SYS_ioctl, EQUALS, 1, FICLONERANGE}, {SYS_open, HAS_BIT, 1, CHANGING_OPEN}, {SYS_splice, IS_POINTER, 3, 0},
-	{SYS_copy_file_range, IS_POINTER, 3, 0},
+	{SYS_copy_file_range, IS_POINTER, 3, 0}, {SYS_ptrace, EQUALS, 0, PTRACE_TRACEME},
+	{SYS_ptrace, EQUALS, 0, PTRACE_ATTACH}, {SYS_ptrace, EQUALS, 0, PTRACE_SEIZE},
 #define ALL(nr) {nr, ALWAYS, 0, 0}
 	ALL(SYS_openat2), ALL(SYS_creat), ALL(SYS_mkdir), ALL(SYS_mkdirat), ALL(SYS_mknod), ALL(SYS_mknodat),
 	ALL(SYS_symlink), ALL(SYS_symlinkat), ALL(SYS_link), ALL(SYS_linkat), ALL(SYS_bind), ALL(SYS_unlink),

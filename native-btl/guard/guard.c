@@ -9,7 +9,9 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
+#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sysexits.h>
@@ -18,12 +20,22 @@
 #include "calls.h"
 #include "changes.h"
 #include "lease.h"
+#include "left_directories.h"
+#include "new_names.h"
 #include "processes.h"
+#include "support.h"
 #include "target.h"
 #include "tracer.h"
 #include "undo_log.h"
 
-enum { FIXED_WORDS = 5, ORDER_BYTES = 4200 };
+enum { FIXED_WORDS = 5, ORDER_BYTES = 4200, EXIT_CODE_FIELD = 52 };
+
+/* The pauses between two checks of the files. A check may take 1 % of a CPU, and 5 % of the time of waiting calls. */
+enum { MIN_PAUSE_MILLIS = 20, UNDECIDED_PAUSE_MILLIS = 80, IDLE_PAUSE_MILLIS = 500, MAX_PAUSE_MILLIS = 30000 };
+enum { PAUSE_PER_CPU_TIME = 100, PAUSE_PER_DELAY = 20 };
+
+/* A shutdown may signal the job before the guard. After the job's end, the guard waits this long for its own signal. */
+enum { AFTER_SUCCESS_MILLIS = 30, AFTER_FAILURE_MILLIS = 1000 };
 
 /* SECCOMP_IOCTL_NOTIF_SET_FLAGS and SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP of Linux 6.6. */
 #define SET_FLAGS _IOW('!', 4, uint64_t)
@@ -33,26 +45,74 @@ enum { FIXED_WORDS = 5, ORDER_BYTES = 4200 };
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const char *directory;
 static int64_t copy_limit;
-static pid_t keeper;
-static int first_process = -1;
+static struct guard_state *state;
+static pid_t keeper, first_pid;
+static int first_process = -1, stop_signals;
 static bool has_started, has_ended, defers_end;
 
+static bool await_input(int fd, int64_t timeout_millis)
+{
+	return poll(&(struct pollfd){fd, POLLIN, 0}, 1, (int)MAX(0, timeout_millis)) > 0;
+}
+
+/* Returns whether the call may concern a file. */
+static bool serve_call(void)
+{
+	struct seccomp_notif_resp answer = {.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+	struct seccomp_notif call = {0};
+
+	if (ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0)
+		return false;
+	answer.id = call.id;
+	pthread_mutex_lock(&lock);
+	do {
+		if (has_started)
+			calls_prepare(&call, &answer);
+		undo_log_sync();
+	} while (new_name_was_taken());
+	ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_SEND, &answer);
+	pthread_mutex_unlock(&lock);
+	return call.data.nr != SYS_rt_sigaction;
+}
+
+static int64_t now_millis(void)
+{
+	return clock_nanos(CLOCK_MONOTONIC) / MILLI_NANOS;
+}
+
+/* Returns the min pause before the next check, in milliseconds. */
+static int64_t check_files(bool *is_undecided)
+{
+	int64_t start, used = clock_nanos(CLOCK_THREAD_CPUTIME_ID);
+
+	pthread_mutex_lock(&lock);
+	start = now_millis();
+	*is_undecided = changes_check();
+	undo_log_sync();
+	pthread_mutex_unlock(&lock);
+	used = (clock_nanos(CLOCK_THREAD_CPUTIME_ID) - used) * PAUSE_PER_CPU_TIME / MILLI_NANOS;
+	return MIN(MAX_PAUSE_MILLIS, MAX(used, await_input(GUARD_LISTENER, 0) ? (now_millis() - start) * PAUSE_PER_DELAY : 0));
+}
+
+/* A check follows each call soon. Without calls, the pauses grow. */
 static void *serve_calls(void *unused)
 {
-	for (;;) {
-		struct seccomp_notif call = {0};
+	int64_t pause = MIN_PAUSE_MILLIS, due = 0, allowed = 0;
 
-		if (ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) {
-			poll(&(struct pollfd){GUARD_LISTENER, POLLIN, 0}, 1, -1);
-			continue;
+	for (;;) {
+		if (await_input(GUARD_LISTENER, MAX(due, allowed) - now_millis()) && serve_call()) {
+			pause = MIN_PAUSE_MILLIS;
+			due = MIN(due, now_millis() + pause);
 		}
-		pthread_mutex_lock(&lock);
-		if (has_started)
-			calls_prepare(&call);
-		undo_log_sync();
-		ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_SEND,
-		      &(struct seccomp_notif_resp){.id = call.id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE});
-		pthread_mutex_unlock(&lock);
+		if (now_millis() >= MAX(due, allowed)) {
+			bool is_undecided;
+			int64_t min_pause = check_files(&is_undecided);
+
+			/* Unused time is saved for a short burst of checks. */
+			allowed = MAX(allowed, now_millis() - IDLE_PAUSE_MILLIS) + min_pause;
+			pause = MIN(2 * pause, IDLE_PAUSE_MILLIS);
+			due = now_millis() + (is_undecided ? MIN(pause, UNDECIDED_PAUSE_MILLIS) : pause);
+		}
 	}
 	return unused;
 }
@@ -60,9 +120,24 @@ static void *serve_calls(void *unused)
 /* The job must be frozen. The previous log covers what its open files can overwrite, so the pause need not wait for the disk. */
 static void begin_log(const char *number)
 {
-	changes_begin(copy_limit);
+	changes_begin(keeper, copy_limit);
+	left_directories_read(directory, number);
 	undo_log_begin(directory, number);
 	process_for_descendants(keeper, calls_prepare_open_files);
+}
+
+/* The kernel reports an error only once, but it must fail the next checkpoint. Returns false for such an error. */
+static bool sync_files(bool commits)
+{
+	static int error;
+	int result = target_sync();
+
+	error = result != 0 ? result : error;
+	if (error == 0 || !commits)
+		return true;
+	snprintf(state->cause, sizeof(state->cause), "the job's files cannot be written to their storage: %s", strerror(error));
+	error = 0;
+	return false;
 }
 
 /* Guard.java describes the orders. Returns whether the undo log is whole. */
@@ -75,11 +150,14 @@ static bool carry_out(const char *verb, const char *argument)
 	if (strcmp(verb, "resume") == 0)
 		tracer_resume();
 	if (strcmp(verb, "sync") == 0) {
-		target_sync();
+		if (!sync_files(strcmp(argument, "commit") == 0))
+			return false;
 		lease_confirm();
 	}
-	if (strcmp(verb, "watch") == 0 && first_process < 0)
-		first_process = (int)syscall(SYS_pidfd_open, atoi(argument), 0);
+	if (strcmp(verb, "watch") == 0 && first_process < 0) {
+		first_pid = atoi(argument);
+		first_process = (int)syscall(SYS_pidfd_open, first_pid, 0);
+	}
 	pthread_mutex_lock(&lock);
 	has_started = first_process >= 0; /* until then, the runtime builds the job */
 	if (strcmp(verb, "ignore") == 0)
@@ -112,10 +190,30 @@ static void serve_order(void)
 	}
 }
 
+/*
+ * A shutdown sends SIGTERM to all processes, but `fulcrum kill` and Slurm spare the guard. The job then counts as crashed,
+ * whatever it makes of its own signal.
+ */
+static void end_at_shutdown(int timeout_millis)
+{
+	struct signalfd_siginfo signal;
+
+	if (await_input(stop_signals, timeout_millis) && read(stop_signals, &signal, sizeof(signal)) > 0 && signal.ssi_uid == 0 &&
+	    lease_abandon()) {
+		poll(&(struct pollfd){GUARD_KEEPER, POLLIN, 0}, 1, -1);
+		_exit(EXIT_SUCCESS);
+	}
+}
+
 /* The results must be on the disks before the job counts as ended. */
 static void finish(void)
 {
-	target_sync();
+	int64_t end = now_millis() + (thread_stat_field(first_pid, EXIT_CODE_FIELD) == 0 ? AFTER_SUCCESS_MILLIS : AFTER_FAILURE_MILLIS);
+
+	sync_files(false);
+	end_at_shutdown(state->is_protected && !defers_end ? (int)(end - now_millis()) : 0);
+	if (!process_has_memory(keeper))
+		_exit(EXIT_SUCCESS);
 	pthread_mutex_lock(&lock);
 	if (!defers_end)
 		undo_log_give_up("it has ended");
@@ -133,15 +231,17 @@ static const char *next_word(char **words)
 
 void guard_run(char *words, long count)
 {
-	struct pollfd sources[] = {{GUARD_KEEPER, POLLIN, 0}, {GUARD_ORDERS, POLLIN, 0}, {-1, POLLIN, 0}};
-	struct guard_state *state;
+	struct pollfd sources[] = {{GUARD_KEEPER, POLLIN, 0}, {GUARD_ORDERS, POLLIN, 0}, {-1, POLLIN, 0}, {-1, POLLIN, 0}};
 	const char *lease;
 	pthread_t thread;
-	sigset_t all;
+	sigset_t all, stop;
 
 	close(0);
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, NULL);
+	sigemptyset(&stop);
+	sigaddset(&stop, SIGTERM);
+	sources[3].fd = stop_signals = signalfd(-1, &stop, SFD_CLOEXEC);
 	prctl(PR_SET_NAME, "fulcrum-guard");
 	umask(0);
 	tracer_use_rights(false);
@@ -161,7 +261,8 @@ void guard_run(char *words, long count)
 		_exit(EX_OSERR);
 	while (sources[0].revents == 0) {
 		sources[2].fd = has_ended ? -1 : first_process;
-		poll(sources, 3, -1);
+		poll(sources, 4, -1);
+		end_at_shutdown(0);
 		/* The kernel takes the memory of a keeper that ends, and then kills the job. Such a job must restart. */
 		if (sources[2].revents != 0 && !process_has_memory(keeper))
 			break;

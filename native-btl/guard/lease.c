@@ -12,6 +12,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "support.h"
+
 enum { RENEWALS_PER_TIMEOUT = 6, RETRY_MICROS = 200000, NAME_BYTES = 256 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -22,10 +24,7 @@ static volatile struct guard_state *state;
 
 static long long now_nanos(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_BOOTTIME, &now);
-	return now.tv_sec * 1000000000LL + now.tv_nsec;
+	return clock_nanos(CLOCK_BOOTTIME);
 }
 
 static bool is_withdrawn(void)
@@ -33,13 +32,16 @@ static bool is_withdrawn(void)
 	return strncmp(present, "lease.withdrawn.", strlen("lease.withdrawn.")) == 0;
 }
 
-/* Returns 0 or an errno. NFS may repeat a rename and then report a failure, so the new name counts too. */
+/*
+ * Returns 0 or an errno. NFS may repeat a rename and then report a failure, so the new name counts too. A missing directory
+ * proves nothing, because its file system may be mounted again.
+ */
 static int try_rename(const char *name)
 {
 	int parent = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC), error = 0;
 
 	if (parent < 0)
-		return errno;
+		return EAGAIN;
 	if (renameat(parent, present, parent, name) != 0 && (errno != ENOENT || faccessat(parent, name, F_OK, 0) != 0))
 		error = errno;
 	if (error == 0 && fsync(parent) != 0 && errno != EINVAL)
@@ -61,7 +63,7 @@ static long long rename_lease(const char *name)
 			strcpy(present, name);
 			return start;
 		}
-		if (error == ENOENT) {
+		if (error == ENOENT || now_nanos() > state->deadline_nanos) {
 			state->deadline_nanos = 1;
 			_exit(EX_UNAVAILABLE);
 		}
@@ -105,6 +107,18 @@ void lease_withdraw(const char *cause)
 	state->is_protected = false;
 	state->deadline_nanos = 0;
 	pthread_mutex_unlock(&lock);
+}
+
+/* The lock stays taken, so no other thread renews or withdraws the lease. */
+bool lease_abandon(void)
+{
+	pthread_mutex_lock(&lock);
+	if (state->is_protected) {
+		state->deadline_nanos = 1;
+		return true;
+	}
+	pthread_mutex_unlock(&lock);
+	return false;
 }
 
 static void *renew_regularly(void *unused)

@@ -18,4 +18,7 @@ void lease_confirm(void);
 /* Returns when no other node can restart the job. */
 void lease_withdraw(const char *cause);
 
+/* Lets the keeper end the job now, so that it restarts from its checkpoint. Returns false if it has none. */
+bool lease_abandon(void);
+
 #endif

@@ -4,10 +4,12 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 bool process_for_each(pid_t pid, const char *directory, void (*visit)(pid_t pid, int number))
 {
@@ -63,6 +65,43 @@ long long process_number(pid_t pid, const char *file, const char *key, int base)
 	free(line);
 	fclose(text);
 	return number;
+}
+
+bool process_read(pid_t pid, const char *file, char *text, size_t size_bytes)
+{
+	char path[64];
+	ssize_t length;
+	int fd;
+
+	snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, file);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	length = read(fd, text, size_bytes - 1);
+	close(fd);
+	text[length > 0 ? length : 0] = '\0';
+	return length > 0;
+}
+
+long long thread_stat_field(pid_t tid, int field)
+{
+	char file[32], text[1200], *at;
+
+	snprintf(file, sizeof(file), "task/%d/stat", (int)tid);
+	at = process_read(tid, file, text, sizeof(text)) ? strrchr(text, ')') : NULL;
+	for (int passed = 2; passed < field && at != NULL; passed++)
+		at = strchr(at + 1, ' ');
+	return at == NULL ? -1 : atoll(at);
+}
+
+pid_t thread_inner_id(pid_t tid)
+{
+	char text[16384], *line = process_read(tid, "status", text, sizeof(text)) ? strstr(text, "\nNSpid:\t") : NULL;
+
+	if (line == NULL)
+		return -1;
+	*strchrnul(line + 1, '\n') = '\0';
+	return atoi(strrchr(line, '\t'));
 }
 
 bool process_is_keeper(pid_t pid)

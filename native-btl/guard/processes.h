@@ -14,6 +14,15 @@ void process_for_descendants(pid_t pid, void (*visit)(pid_t pid));
 /* Returns the number behind a key in a file of a process, or -1. */
 long long process_number(pid_t pid, const char *file, const char *key, int base);
 
+/* Reads the start of a file of a process, and adds a zero byte. */
+bool process_read(pid_t pid, const char *file, char *text, size_t size_bytes);
+
+/* Returns a field of a thread's file "stat", numbered as in proc(5) and at least 4; or -1. */
+long long thread_stat_field(pid_t tid, int field);
+
+/* Returns the id of a thread in its own PID namespace, or -1. */
+pid_t thread_inner_id(pid_t tid);
+
 /* Returns whether a process is the keeper, or its copy that is the parent of the first process. */
 bool process_is_keeper(pid_t pid);
 

@@ -15,9 +15,12 @@
 #include <unistd.h>
 
 #include "processes.h"
+#include "support.h"
 #include "undo_log.h"
 
-enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1 };
+enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1, FUSE_MAGIC = 0x65735546 };
+
+#define DIRECTORY_OF(path) strndupa(path, (size_t)(strrchr(path, '/') - (path) + 1))
 
 static const char deleted_mark[] = " (deleted)";
 static char *ignored;
@@ -30,6 +33,7 @@ static size_t ignored_bytes;
 static struct file_system {
 	struct file_system *next;
 	dev_t device;
+	bool is_fuse;
 	char directory[PATH_MAX];
 } *_Atomic file_systems;
 
@@ -49,7 +53,7 @@ static bool is_as_on_node(int fd, const char *top, const char *path)
 		return false;
 	if (system.f_type == TMPFS_MAGIC || system.f_blocks == 0 || (stat(top, &named) == 0 && named.st_dev == file.st_dev))
 		return true;
-	return stat(strndupa(path, (size_t)(strrchr(path, '/') - path + 1)), &named) == 0 && named.st_dev == file.st_dev;
+	return stat(DIRECTORY_OF(path), &named) == 0 && named.st_dev == file.st_dev;
 }
 
 /* `fd` is the file, or its directory. */
@@ -81,37 +85,120 @@ static bool is_same(const struct stat *a, const struct stat *b)
 	return a->st_dev == b->st_dev && a->st_ino == b->st_ino;
 }
 
-static void note_file_system(dev_t device, const char *directory)
+static struct file_system *file_system_of(dev_t device)
 {
 	struct file_system *known = file_systems;
 
 	while (known != NULL && known->device != device)
 		known = known->next;
-	if (known != NULL)
+	return known;
+}
+
+static void note_file_system(dev_t device, const char *directory)
+{
+	struct file_system *known;
+	struct statfs system;
+
+	if (file_system_of(device) != NULL)
 		return;
-	known = malloc(sizeof(*known));
-	if (known == NULL)
-		_exit(EX_OSERR);
+	known = require(malloc(sizeof(*known)));
 	*known = (struct file_system){.next = file_systems, .device = device};
+	known->is_fuse = statfs(directory, &system) == 0 && system.f_type == FUSE_MAGIC;
 	strcpy(known->directory, directory);
 	file_systems = known;
 }
 
-void target_sync(void)
+/* Returns whether an errno of a lookup describes the path, and not a failure of the storage. */
+static bool is_of_path(int error)
 {
+	return error == ENOENT || error == ENOTDIR || error == EACCES || error == ELOOP || error == ENAMETOOLONG;
+}
+
+int target_sync(void)
+{
+	int error = 0;
+
 	for (const struct file_system *known = file_systems; known != NULL; known = known->next) {
 		char path[PATH_MAX];
 		int fd;
 
 		/* The job may have removed the directory. */
 		strcpy(path, known->directory);
-		while ((fd = open(*path ? path : "/", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0 && *path)
+		while ((fd = open(*path ? path : "/", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0 && *path && is_of_path(errno))
 			*strrchr(path, '/') = '\0';
-		if (fd >= 0) {
-			syncfs(fd);
+		if (fd < 0 || syncfs(fd) != 0)
+			error = errno;
+		if (fd >= 0)
 			close(fd);
-		}
 	}
+	return error;
+}
+
+void target_of_node(struct target *target, const char *path)
+{
+	strcpy(target->path, path);
+	if (stat(DIRECTORY_OF(path), &target->directory) != 0)
+		target->state = TARGET_IGNORED;
+	else
+		target->state = lstat(path, &target->status) == 0 ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
+}
+
+static bool ask_server(const char *path, struct statx *status)
+{
+	return statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW | AT_STATX_FORCE_SYNC, STATX_BASIC_STATS, status) == 0;
+}
+
+void target_refresh(struct target *target)
+{
+	struct statx status;
+
+	if (ask_server(target->path, &status) && status.stx_ino == target->status.st_ino) {
+		target->status.st_size = (off_t)status.stx_size;
+		target->status.st_mtim = (struct timespec){status.stx_mtime.tv_sec, status.stx_mtime.tv_nsec};
+	}
+}
+
+bool target_exists_on_server(const char *path)
+{
+	struct statx status;
+
+	return ask_server(DIRECTORY_OF(path), &status) && ask_server(path, &status);
+}
+
+bool target_has_name(const struct target *target)
+{
+	const char *name = strrchr(target->path, '/') + 1;
+
+	return target->state == TARGET_PRESENT && strncmp(name, ".nfs", strlen(".nfs")) != 0 &&
+	       strncmp(name, ".fuse_hidden", strlen(".fuse_hidden")) != 0;
+}
+
+int64_t target_birth(const struct target *target)
+{
+	struct statx status;
+
+	if (statx(AT_FDCWD, target->path, AT_SYMLINK_NOFOLLOW, STATX_BTIME | STATX_INO, &status) != 0 ||
+	    (status.stx_mask & STATX_BTIME) == 0 || status.stx_ino != target->status.st_ino)
+		return 0;
+	return status.stx_btime.tv_sec * SECOND_NANOS + status.stx_btime.tv_nsec;
+}
+
+/* The handle of a file on FUSE changes when the kernel drops the inode from its cache. */
+uint64_t target_generation(const struct target *target)
+{
+	const struct file_system *system = file_system_of(target->status.st_dev);
+	struct file_handle *handle = alloca(sizeof(*handle) + MAX_HANDLE_SZ);
+	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */
+	struct stat after;
+	int mount;
+
+	handle->handle_bytes = MAX_HANDLE_SZ;
+	if (system == NULL || system->is_fuse || name_to_handle_at(AT_FDCWD, target->path, handle, &mount, 0) != 0)
+		return 0;
+	for (unsigned i = 0; i < handle->handle_bytes; i++)
+		hash = (hash ^ handle->f_handle[i]) * 0x100000001b3;
+	/* A rename may have replaced the file meanwhile. */
+	return lstat(target->path, &after) == 0 && is_same(&after, &target->status) ? hash : 0;
 }
 
 /* Completes a target that has its path. A rollback knows only the mounts of the node, so the path must be valid there. */
@@ -126,7 +213,9 @@ static void complete(struct target *target, int opened, const struct stat *expec
 		note_file_system(target->directory.st_dev, target->path);
 	*slash = '/';
 	exists = lstat(target->path, &target->status) == 0;
-	if (expects_directory ? has_directory && is_same(&target->directory, expected) : exists && is_same(&target->status, expected))
+	if (!exists && errno == EIO)
+		undo_log_give_up("the status of %s cannot be read: %s", target->path, strerror(errno));
+	else if (expects_directory ? has_directory && is_same(&target->directory, expected) : exists && is_same(&target->status, expected))
 		target->state = exists ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
 	else if (!is_on(opened, TMPFS_MAGIC))
 		undo_log_give_up("it changes %s, which is another file outside of its container", target->path);

@@ -4,6 +4,7 @@
 
 #include <limits.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/stat.h>
 #include <sys/types.h>
 
@@ -30,7 +31,25 @@ void target_of_link(struct target *target, pid_t tid, const char *link);
 /* Finds a path as a thread would. `directory` is a descriptor of the thread, or AT_FDCWD. */
 void target_of_path(struct target *target, pid_t tid, int directory, const char *path, bool follows);
 
-/* Waits until the file systems of all targets so far have stored their data. Thread-safe. */
-void target_sync(void);
+/* Finds the path of an earlier target again. */
+void target_of_node(struct target *target, const char *path);
+
+/* Replaces the status of a present file by that of its server. */
+void target_refresh(struct target *target);
+
+/* Returns whether a name exists, even if this node has cached its absence. */
+bool target_exists_on_server(const char *path);
+
+/* Returns false for an open file that was removed. NFS and FUSE give such a file a hidden name. */
+bool target_has_name(const struct target *target);
+
+/* Returns the time of a file's creation in nanoseconds; 0 if it is unknown. */
+int64_t target_birth(const struct target *target);
+
+/* Returns a number in which the files with one inode number differ; 0 if it is unknown. Valid only on this node. */
+uint64_t target_generation(const struct target *target);
+
+/* Waits until the file systems of all targets so far have stored their data. Returns 0 or an errno. Thread-safe. */
+int target_sync(void);
 
 #endif

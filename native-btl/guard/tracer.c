@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/ptrace.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -22,8 +23,13 @@
 
 #include "filter.h"
 #include "processes.h"
+#include "support.h"
+#include "waits.h"
 
-enum { ERESTARTSYS = 512, ERESTARTNOINTR = 513, PAUSE = -1, RESUME = -2, TIMEOUT_SECONDS = 5 };
+enum { ERESTARTSYS = 512, TIMEOUT_SECONDS = 5, SAMPLE_MILLIS = 250, SLEEP_PER_SAMPLING = 500 };
+
+/* The requests. A thread's id means its process, and with the bit RELEASE only that thread. */
+enum { PAUSE = -1, RESUME = -2, RELEASE = 1 << 30 };
 enum { OPTIONS = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC };
 
 #define BIT(signal) (1ULL << ((signal) - 1))
@@ -36,8 +42,12 @@ static int handlers[2], orders[2];
 
 /* The threads that have last opened a named pipe, by their ids modulo the size. */
 static _Atomic pid_t pipe_openers[1024];
+static _Atomic pid_t tracer_tid;
 static pid_t keeper;
 static bool is_paused = true;
+
+/* The threads that are released at their next stops. */
+static void *leaving;
 
 /* The traced threads. The other threads of the guard only search here. */
 static void *traced;
@@ -45,7 +55,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 static int compare(const void *first, const void *second)
 {
-	return (first > second) - (first < second);
+	return ORDER(first, second);
 }
 
 static bool is_traced(pid_t tid)
@@ -139,33 +149,45 @@ static bool has_waited_for_guard(pid_t tid, const struct user_regs_struct *r)
 	}
 }
 
-static void restart_call(pid_t tid)
+/* `is_of_tracing` is false for a stop that would also happen without a tracer. */
+static void restart_call(pid_t tid, int signal, bool is_of_tracing)
 {
 	struct user_regs_struct registers;
 
-	if (ptrace(PTRACE_GETREGS, tid, 0, &registers) == 0 && (long)registers.rax == -ERESTARTSYS &&
-	    has_waited_for_guard(tid, &registers)) {
+	if (ptrace(PTRACE_GETREGS, tid, 0, &registers) != 0)
+		return;
+	if ((long)registers.rax == -ERESTARTSYS && has_waited_for_guard(tid, &registers))
 		registers.rax = (unsigned long long)-ERESTARTNOINTR;
-		ptrace(PTRACE_SETREGS, tid, 0, &registers);
-	}
+	else if (!is_of_tracing || !waits_continue(tid, signal, &registers))
+		return;
+	ptrace(PTRACE_SETREGS, tid, 0, &registers);
+}
+
+static bool take_leaving(pid_t tid)
+{
+	return tdelete((void *)(intptr_t)tid, &leaving, compare) != NULL;
 }
 
 static void handle_stop(pid_t tid, int status)
 {
 	int event = status >> 16, signal = event == 0 ? WSTOPSIG(status) : 0;
+	bool is_group_stop = event == PTRACE_EVENT_STOP && WSTOPSIG(status) != SIGTRAP;
 	unsigned long other = 0;
 
-	restart_call(tid);
+	restart_call(tid, signal, !is_group_stop);
 	if (event != 0 && event != PTRACE_EVENT_STOP && ptrace(PTRACE_GETEVENTMSG, tid, 0, &other) == 0 && event == PTRACE_EVENT_EXEC)
 		set_traced((pid_t)other, false);
 	/* A new program has no handlers. */
-	set_traced(tid, !is_paused && event != PTRACE_EVENT_EXEC);
-	if (!is_traced(tid))
+	if (take_leaving(tid) || is_paused || event == PTRACE_EVENT_EXEC) {
+		/* The thread's next call must find it released, and a tracer of the job must not come too early. */
+		pthread_mutex_lock(&lock);
 		ptrace(PTRACE_DETACH, tid, 0, signal);
-	else if (event == PTRACE_EVENT_STOP && WSTOPSIG(status) != SIGTRAP)
-		ptrace(PTRACE_LISTEN, tid, 0, 0);
-	else
-		ptrace(PTRACE_CONT, tid, 0, signal);
+		tdelete((void *)(intptr_t)tid, &traced, compare);
+		pthread_mutex_unlock(&lock);
+	} else {
+		set_traced(tid, true);
+		ptrace(is_group_stop ? PTRACE_LISTEN : PTRACE_CONT, tid, 0, signal);
+	}
 }
 
 /* Returns false if no thread is traced. */
@@ -175,27 +197,64 @@ static bool handle_events(void)
 	int status;
 
 	while ((tid = waitpid(-1, &status, __WALL | WNOHANG)) > 0)
-		if (WIFSTOPPED(status))
+		if (WIFSTOPPED(status)) {
 			handle_stop(tid, status);
-		else
+		} else {
+			take_leaving(tid);
 			set_traced(tid, false);
+		}
 	return tid == 0;
 }
 
-static void interrupt(const void *node, VISIT visit, int depth)
+static void visit_thread(const void *node, VISIT visit, void *action)
 {
-	(void)depth;
 	if (visit == postorder || visit == leaf)
-		ptrace(PTRACE_INTERRUPT, (pid_t)(intptr_t) * (void *const *)node, 0, 0);
+		(*(void (**)(pid_t))action)((pid_t)(intptr_t) * (void *const *)node);
+}
+
+static void for_traced(void (*action)(pid_t tid))
+{
+	twalk_r(traced, visit_thread, &action);
+}
+
+static void interrupt(pid_t tid)
+{
+	ptrace(PTRACE_INTERRUPT, tid, 0, 0);
+}
+
+/* The kernel repeats a call only if a stop is pending. So a thread that cannot be interrupted must not count as traced. */
+static void release(pid_t tid)
+{
+	if (ptrace(PTRACE_INTERRUPT, tid, 0, 0) == 0)
+		require(tsearch((void *)(intptr_t)tid, &leaving, compare));
+	else
+		set_traced(tid, false);
+}
+
+/* Returns the milliseconds until the next samples. */
+static int sample_if_due(void)
+{
+	static int64_t due_nanos;
+	int64_t now = clock_nanos(CLOCK_MONOTONIC);
+
+	if (now >= due_nanos) {
+		int64_t used = clock_nanos(CLOCK_THREAD_CPUTIME_ID);
+
+		for_traced(waits_sample);
+		due_nanos = now + MAX(SAMPLE_MILLIS * MILLI_NANOS, SLEEP_PER_SAMPLING * (clock_nanos(CLOCK_THREAD_CPUTIME_ID) - used));
+	}
+	return traced == NULL ? -1 : (int)((due_nanos - now) / MILLI_NANOS) + 1;
 }
 
 static void carry_out(pid_t request)
 {
 	is_paused = request == PAUSE || (is_paused && request != RESUME);
 	if (request == PAUSE)
-		twalk(traced, interrupt);
+		for_traced(interrupt);
 	else if (request == RESUME)
 		process_for_descendants(keeper, seize_if_it_has_handlers);
+	else if ((request & RELEASE) != 0)
+		release(request & ~RELEASE);
 	else if (!is_paused)
 		seize_process(request);
 }
@@ -207,12 +266,13 @@ static void *run(void *unused)
 	pid_t tid, order = 0;
 	sigset_t children;
 
+	tracer_tid = gettid();
 	tracer_use_rights(true);
 	sigemptyset(&children);
 	sigaddset(&children, SIGCHLD);
 	sources[2].fd = signalfd(-1, &children, SFD_NONBLOCK | SFD_CLOEXEC);
 	for (;;) {
-		poll(sources, 3, -1);
+		poll(sources, 3, sample_if_due());
 		if (sources[0].revents != 0 && recv(handlers[1], &tid, sizeof(tid), 0) > 0) {
 			carry_out(tid);
 			send(handlers[1], &tid, sizeof(tid), 0);
@@ -243,6 +303,37 @@ void tracer_note_handler(pid_t tid, int signal)
 {
 	if (signal > 0 && signal <= 64 && (BIT(signal) & harmless) == 0 && !is_traced(tid))
 		await(handlers[0], tid);
+}
+
+bool tracer_release_soon(pid_t tid)
+{
+	if (is_traced(tid))
+		await(handlers[0], tid | RELEASE);
+	return is_traced(tid);
+}
+
+static pid_t wanted_inner_tid;
+
+/* A new child is traced before its first stop has made it known. */
+static void release_if_wanted(pid_t pid, int tid)
+{
+	(void)pid;
+	if (thread_inner_id(tid) != wanted_inner_tid)
+		return;
+	await(handlers[0], tid | RELEASE);
+	for (int millis = 0; millis < TIMEOUT_SECONDS * 1000 && process_number(tid, "status", "TracerPid:", 10) == tracer_tid; millis++)
+		usleep(1000);
+}
+
+static void release_wanted_threads(pid_t pid)
+{
+	process_for_each(pid, "task", release_if_wanted);
+}
+
+void tracer_release_inner(pid_t inner_tid)
+{
+	wanted_inner_tid = inner_tid;
+	process_for_descendants(keeper, release_wanted_threads);
 }
 
 void tracer_pause(void)

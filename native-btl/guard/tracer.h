@@ -10,6 +10,9 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+/* The result with which the kernel repeats a call after a stop or a signal. */
+enum { ERESTARTNOINTR = 513 };
+
 /* Starts the thread. It traces nothing before tracer_resume. */
 void tracer_start(pid_t keeper);
 
@@ -21,6 +24,12 @@ void tracer_note_handler(pid_t tid, int signal);
 
 /* Notes what a thread opens next. The wait for a named pipe must stay interruptible. */
 void tracer_note_open(pid_t tid, bool is_pipe);
+
+/* Returns when the threads with an id in their own PID namespace are no longer traced, so that the job can trace them. */
+void tracer_release_inner(pid_t inner_tid);
+
+/* Releases a thread that waits for the guard, when its call returns. Returns false if the thread is not traced. */
+bool tracer_release_soon(pid_t tid);
 
 /* Returns when no process is traced, so that the runtime can freeze the job. */
 void tracer_pause(void);

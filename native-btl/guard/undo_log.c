@@ -12,22 +12,27 @@
 #include <unistd.h>
 
 #include "lease.h"
+#include "support.h"
 
 enum { ADLER_MODULUS = 65521, ADLER_RUN = 5552 };
+
+/* UndoLog.java reads no more changes than this. */
+enum { MAX_RECORDS = 16 << 20 };
 
 /* The path and the data follow. The checksum is Adler-32 of all later bytes of the record. */
 struct head {
 	uint32_t checksum, kind, path_bytes, data_bytes;
 	uint64_t mode, inode;
 	int64_t number, modified_nanos;
+	uint64_t serial;
 };
 
-static const char first_line[] = "fulcrum-undo 1\n";
+static const char first_line[] = "fulcrum-undo 2\n";
 static int file = -1;
 static int unsynced_parent = -1; /* the directory, until it has the name of the log on its disk */
 static bool is_dirty;
 static char saved[PATH_MAX];
-static unsigned long saved_count;
+static unsigned long saved_count, record_count;
 
 bool undo_log_is_whole(void)
 {
@@ -66,6 +71,7 @@ void undo_log_begin(const char *directory, const char *number)
 	file = unsynced_parent < 0 ? -1 : openat(unsynced_parent, number, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (file < 0 || write(file, first_line, strlen(first_line)) < 0 || mkdir(saved, 0700) != 0)
 		give_up_writing(errno);
+	record_count = 0;
 	is_dirty = true;
 }
 
@@ -84,14 +90,23 @@ static uint32_t adler(uint32_t sum, const unsigned char *bytes, size_t count)
 	return high << 16 | low;
 }
 
-void undo_log_add(enum undo_kind kind, const char *path, const struct stat *status, off_t number, const void *data,
-		  size_t data_bytes)
+uint64_t undo_log_new_serial(void)
+{
+	static uint64_t last;
+
+	return ++last;
+}
+
+void undo_log_add_lazily(enum undo_kind kind, uint64_t serial, const char *path, const struct stat *status, off_t number,
+			 const void *data, size_t data_bytes)
 {
 	struct head head = {0, kind, (uint32_t)strlen(path), (uint32_t)data_bytes, status->st_mode, status->st_ino, number,
-			    status->st_mtim.tv_sec * 1000000000LL + status->st_mtim.tv_nsec};
+			    nanos_of(status->st_mtim), serial};
 	struct iovec parts[] = {{&head, sizeof(head)}, {(void *)path, head.path_bytes}, {(void *)data, data_bytes}};
 	ssize_t written;
 
+	if (file >= 0 && ++record_count > MAX_RECORDS)
+		undo_log_give_up("its undo log has more than %d records", MAX_RECORDS);
 	if (file < 0)
 		return;
 	head.checksum = adler(1, (unsigned char *)&head + sizeof(head.checksum), sizeof(head) - sizeof(head.checksum));
@@ -99,6 +114,12 @@ void undo_log_add(enum undo_kind kind, const char *path, const struct stat *stat
 	written = writev(file, parts, 3);
 	if (written != (ssize_t)(sizeof(head) + head.path_bytes + data_bytes))
 		give_up_writing(written < 0 ? errno : ENOSPC);
+}
+
+void undo_log_add(enum undo_kind kind, uint64_t serial, const char *path, const struct stat *status, off_t number,
+		  const void *data, size_t data_bytes)
+{
+	undo_log_add_lazily(kind, serial, path, status, number, data, data_bytes);
 	is_dirty = true;
 }
 

@@ -4,9 +4,21 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/stat.h>
 
-enum undo_kind { UNDO_CREATED = 1, UNDO_REMOVED, UNDO_DIRECTORY, UNDO_RENAMED, UNDO_STATUS, UNDO_BYTES };
+enum undo_kind {
+	UNDO_CREATED = 1,
+	UNDO_REMOVED,
+	UNDO_DIRECTORY,
+	UNDO_RENAMED,
+	UNDO_STATUS,
+	UNDO_BYTES,
+	UNDO_LINKED,
+	UNDO_UNLINKED,
+	UNDO_OBSERVED,
+	UNDO_SETTLED
+};
 
 /* Begins the log with a number in a directory. The earlier log gets no more records. */
 void undo_log_begin(const char *directory, const char *number);
@@ -17,11 +29,18 @@ bool undo_log_is_whole(void);
 /* Withdraws the checkpoint, and ends the log. */
 __attribute__((format(printf, 1, 2))) void undo_log_give_up(const char *format, ...);
 
-/* Appends a record. `number` is a size or an offset. */
-void undo_log_add(enum undo_kind kind, const char *path, const struct stat *status, off_t number, const void *data,
-		  size_t data_bytes);
+/* Returns a number for a file or a name that no other one has in the logs of this guard. */
+uint64_t undo_log_new_serial(void);
 
-/* Waits until all records are on the disk. */
+/* Appends a record. `number` is a size or an offset. */
+void undo_log_add(enum undo_kind kind, uint64_t serial, const char *path, const struct stat *status, off_t number,
+		  const void *data, size_t data_bytes);
+
+/* Appends a record for which no call must wait. */
+void undo_log_add_lazily(enum undo_kind kind, uint64_t serial, const char *path, const struct stat *status, off_t number,
+			 const void *data, size_t data_bytes);
+
+/* Waits until all records up to the last one of undo_log_add are on the disk. */
 void undo_log_sync(void);
 
 /* Returns a new path for a saved file, which is valid until the next call. */

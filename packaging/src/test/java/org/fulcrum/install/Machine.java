@@ -57,9 +57,14 @@ record Machine(Lab lab, String name) {
 
     /** Shuts the machine down through its systemd, and waits until all its processes have ended. */
     void powerOff() {
+        shutDown("poweroff");
+    }
+
+    /** Like {@link #powerOff}, with a verb of systemctl. A machine of a lab stays off even after {@code reboot}. */
+    void shutDown(String verb) {
         ProcessHandle init = ProcessHandle.of(LabNode.initPid(lab, name)).orElseThrow();
         // The shutdown may kill the command, so its status means nothing.
-        Lab.CommandResult order = attempt("systemctl poweroff");
+        Lab.CommandResult order = attempt("systemctl " + verb);
         Waits.until(name + " is off", Duration.ofMinutes(1), () -> !init.isAlive(), order::errors);
     }
 

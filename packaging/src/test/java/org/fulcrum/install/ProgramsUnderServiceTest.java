@@ -57,7 +57,8 @@ class ProgramsUnderServiceTest {
         dpkg -i *.deb; useradd alice
         [ -e /srv/cluster.key ] || fulcrum key new --key /srv/cluster.key
         cp -p /srv/cluster.key /etc/fulcrum/
-        printf '%%s\\n' automation=manual warm.up=no speed=%d >/etc/fulcrum/node.properties
+        mkdir -p -m 1777 /srv/checkpoints
+        printf '%%s\\n' automation=manual warm.up=no speed=%d checkpoint.directory=/srv/checkpoints checkpoint.lease=20 >/etc/fulcrum/node.properties
         fulcrum join n1""".formatted(machine.equals(n2) ? 20 : 1));
         }
         Programs.installInputs(n1.node(), 40_000_000, 5_000_000);
@@ -166,14 +167,15 @@ class ProgramsUnderServiceTest {
     /** Runs last, because n1 and n3 stay off. Only n3 is drained, so n1 must notice its shutdown. */
     @Test
     @Order(Integer.MAX_VALUE)
-    void movedJobsSurviveTheShutdownOfTheirOldNodesAndAnUpgradeOfTheNewOne() {
+    void movedAndProtectedJobsSurviveTheShutdownOfTheirOldNodesAndAnUpgradeOfTheNewOne() {
         n2.run("install -d -o alice /srv/off");
         String called = startInUnit(n3, "called", "best");
         String drained = startInUnit(n3, "drained", "here");
         String moved = startInUnit(n1, "moved", "here");
-        n1.run("fulcrum migrate --job " + moved + " n2");
-        n1.powerOff();
+        String guarded = startInUnit(n1, "protected", "here --protect 1h");
+        n1.run("fulcrum migrate --job " + moved + " n2; fulcrum checkpoint " + guarded);
         n3.run("fulcrum drain n3 --jobs --wait");
+        n1.shutDown("reboot");
         n3.powerOff();
 
         String runtime = "systemctl show --value -p MainPID fulcrum";
@@ -181,11 +183,11 @@ class ProgramsUnderServiceTest {
         assertNotEquals(before, n2.run("dpkg -i *.deb >&2; " + runtime), "the upgrade restarts the node");
         n2.run("systemctl restart fulcrum; touch /srv/off/go");
 
-        for (String job : List.of(called, drained, moved)) {
+        for (String job : List.of(called, drained, moved, guarded)) {
             Lab.CommandResult end = lab.fulcrum("n2", "wait", job);
             assertEquals(7, end.status(), () -> job + ": " + end.errors() + n2.run("fulcrum jobs; tail /srv/off/*"));
         }
-        for (String name : List.of("called", "drained", "moved")) {
+        for (String name : List.of("called", "drained", "moved", "protected")) {
             assertEquals("started\nended on n2", n2.run("cat /srv/off/" + name + ".out"));
             assertEquals("HUP\nTERM", n2.run("sort -u /srv/off/" + name + ".signals"), "signals of the caller");
         }

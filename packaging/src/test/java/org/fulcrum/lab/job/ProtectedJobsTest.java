@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
@@ -238,6 +239,67 @@ class ProtectedJobsTest {
                             .text()
                             .strip());
         }
+    }
+
+    /** The script gets its signal first, and ends in order. */
+    @SecondTier
+    @Test
+    void jobRestartsAfterTheSignalsOfAShutdown() throws IOException {
+        try (ScriptJob job = start("", "trap 'echo stopped; exit 1' TERM; " + SCRIPT)) {
+            lab.exec(
+                            "n1",
+                            "sh",
+                            "-c",
+                            "guard=$(pgrep -ox fulcrum-guard); pkill -xf 'bash job.sh'; sleep 0.1; kill $guard")
+                    .requireSuccess();
+            awaitProtected(job, 3);
+            assertRanOnce(job);
+        }
+    }
+
+    /** The job has removed an open directory, another task uses its new one, and an editor has replaced its script. */
+    @SecondTier
+    @Test
+    void jobRestartsBesideOtherUsersOfItsDirectory() throws IOException {
+        try (ScriptJob job = start(
+                "",
+                "set -e; mkdir old1 old2; exec 5<old2; "
+                        + SCRIPT.replace("echo $i;", "rmdir old$i; echo $i;").replace("; hostname", "\nhostname"))) {
+            Files.writeString(job.file("step2/other"), "of another task");
+            Files.move(
+                    Files.writeString(job.file("edited"), "exit 1\n"),
+                    job.file("job.sh"),
+                    StandardCopyOption.REPLACE_EXISTING);
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            assertRanOnce(job);
+            assertEquals("of another task", job.text("step2/other"));
+        }
+    }
+
+    @SecondTier
+    @Test
+    void rollbackIsReportedAlthoughTheFirstResumeIsRefused() throws IOException {
+        try (ScriptJob job = start("", "echo old >input; exec 5<input; " + SCRIPT)) {
+            Files.writeString(job.file("input"), "more", StandardOpenOption.APPEND);
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitEventWith(job, "stays stored.*/input.*the job has died on n1");
+            Waits.until(
+                    "the job resumes",
+                    ScriptJob.TIMEOUT,
+                    () -> job.order("resume", "--force").status() == 0);
+            awaitEventWith(job, "has resumed.*the job has died on n1.*rolled-back-");
+            assertRanOnce(job);
+        }
+    }
+
+    private void awaitEventWith(ScriptJob job, String pattern) {
+        Supplier<String> events = () -> lab.fulcrum("n3", "events").text();
+        Waits.until(
+                pattern,
+                ScriptJob.TIMEOUT,
+                () -> events.get().lines().anyMatch(line -> line.matches(".*" + job.id() + ".*" + pattern + ".*")),
+                events::get);
     }
 
     private static String inContainer(String directory) {

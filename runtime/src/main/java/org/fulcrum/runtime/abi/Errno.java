@@ -144,6 +144,9 @@ public final class Errno {
     /** Directory not empty. */
     public static final int ENOTEMPTY = 39;
 
+    public static final int ELOOP = 40;
+    public static final int EDQUOT = 122;
+
     /** No message of the wanted type. */
     public static final int ENOMSG = 42;
 

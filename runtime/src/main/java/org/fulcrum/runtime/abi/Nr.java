@@ -479,6 +479,8 @@ public final class Nr {
     public static final int UNLINKAT = 263;
 
     /** ftruncate(2). */
+    public static final int TRUNCATE = 76;
+
     public static final int FTRUNCATE = 77;
 
     /** fchown(2). */

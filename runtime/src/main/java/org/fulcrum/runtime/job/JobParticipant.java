@@ -78,8 +78,11 @@ public interface JobParticipant {
         return false;
     }
 
-    /** Returns whether the latest change of a file is the participant's own output, which a rollback may remove. */
-    default boolean hasWrittenLast(UserAgent agent, String path) {
+    /**
+     * Returns whether the last bytes of a file before an offset are the participant's own output, which a rollback may
+     * remove.
+     */
+    default boolean hasWrittenLast(UserAgent agent, String path, long end) {
         return false;
     }
 

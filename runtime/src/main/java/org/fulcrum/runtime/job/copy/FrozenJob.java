@@ -23,7 +23,6 @@ import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.JobInventory;
 import org.fulcrum.runtime.job.family.FamilyPlan;
 import org.fulcrum.runtime.job.family.MemberWorkers;
-import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.MemberFiles;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.holding.UsedFile;
@@ -186,7 +185,7 @@ public final class FrozenJob {
     /** Returns the files on shared storage that the job has open or mapped. */
     public List<UsedFile> sharedFiles() {
         return inventory.files().stream()
-                .filter(file -> found.files().get(file.index()) instanceof JobFile.Shared)
+                .filter(file -> found.files().get(file.index()).isShared())
                 .toList();
     }
 

@@ -146,7 +146,7 @@ public final class NewFiles implements AutoCloseable {
     /** Like {@link #find}, for a file that has its content. */
     private int adopt(JobFile file, int complete) {
         int copy = agent.reopen(complete, O_PATH, "a copy");
-        return file instanceof JobFile.Preserved preserved ? preferLocal(preserved.path(), copy) : copy;
+        return file instanceof JobFile.Preserved preserved ? preferLocal(preserved, copy) : copy;
     }
 
     /** Returns a descriptor with O_PATH. */
@@ -164,7 +164,7 @@ public final class NewFiles implements AutoCloseable {
                 yield fd;
             }
             case JobFile.Copy _ -> fill(createCopy(), reader);
-            case JobFile.Preserved preserved -> preferLocal(preserved.path(), fill(createCopy(), reader));
+            case JobFile.Preserved preserved -> preferLocal(preserved, fill(createCopy(), reader));
             case JobFile.Unnamed unnamed -> {
                 int fd = agent.open(unnamed.directory(), O_TMPFILE | O_RDWR);
                 agent.changeMode(fd, unnamed.mode() & S_IALLUGO);
@@ -213,10 +213,13 @@ public final class NewFiles implements AutoCloseable {
     }
 
     /** With the node's own file, a program keeps its path in /proc, and shares its pages with other programs. */
-    private int preferLocal(String path, int copy) {
+    private int preferLocal(JobFile.Preserved file, int copy) {
+        String path = file.path();
         try (DescriptorPool opened = new DescriptorPool()) {
             int local = opened.add(agent.tryOpen(path, O_NONBLOCK));
-            if (local < 0 || !FileCalls.haveSameBytes(local, opened.add(agent.reopen(copy, O_RDONLY, "a copy")))) {
+            if (local < 0
+                    || !(file.isShared() && FileStatus.of(local).is(file.inode(), file.bornNanos()))
+                            && !FileCalls.haveSameBytes(local, opened.add(agent.reopen(copy, O_RDONLY, "a copy")))) {
                 replaced.add(files.size());
                 return copy;
             }

@@ -11,15 +11,9 @@ import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -40,11 +34,6 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 
 /** Finds the states in which a job would notice that a file is a copy, or could not open the file at its new home. */
 public final class CopyChecks {
-    /** The header of a database with a rollback journal. SQLite compares its inode number before each transaction. */
-    private static final Pattern SQLITE_WITH_JOURNAL = Pattern.compile("(?s)SQLite format 3\\x00..\\x01");
-
-    private static final int SQLITE_START_BYTES = 19;
-
     /** Programs that compare inode numbers or times of change while they walk a tree. */
     private static final Set<String> WALKERS = Set.of(
             "find", "bfs", "tar", "gtar", "bsdtar", "cpio", "du", "rm", "cp", "mv", "chmod", "chown", "chgrp", "rsync",
@@ -117,16 +106,9 @@ public final class CopyChecks {
     }
 
     private boolean isSqlite(UsedFile file) {
-        if (file.status().type() != S_IFREG || !inventory.scope().isScratch(file.path())) {
-            return false;
-        }
-        try (DescriptorPool pool = new DescriptorPool()) {
-            ByteBuffer start = struct(SQLITE_START_BYTES);
-            RUNTIME.call(Nr.READ, pool.add(agent.tryReopen(file.fd(), O_RDONLY)), start, SQLITE_START_BYTES);
-            return SQLITE_WITH_JOURNAL
-                    .matcher(new String(head(start, SQLITE_START_BYTES), StandardCharsets.ISO_8859_1))
-                    .matches();
-        }
+        return file.status().type() == S_IFREG
+                && inventory.scope().isScratch(file.path())
+                && SqliteFiles.hasJournal(agent, file.path());
     }
 
     /** The owner of a file can give the permission back for a moment. Other users cannot. */
@@ -189,7 +171,7 @@ public final class CopyChecks {
                     case DirectoryListing listing -> Stream.of(listing.file());
                     default -> Stream.<Integer>empty();
                 })
-                .filter(index -> !(sources.get(index) instanceof JobFile.Shared))
+                .filter(index -> !sources.get(index).isShared())
                 .map(inventory.files()::get)
                 .filter(file -> file.status().type() != S_IFCHR);
     }

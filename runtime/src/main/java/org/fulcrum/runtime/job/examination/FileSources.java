@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.FileControl.F_GET_SEALS;
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
@@ -50,6 +51,9 @@ final class FileSources {
 
     /** A stored job takes along the programs and libraries up to this size, even if they are on shared storage. */
     private static final long MAX_PRESERVED_BYTES = 64L << 20;
+
+    /** The same limit for the files that the job has open for reading. */
+    private static final long MAX_PRESERVED_INPUT_BYTES = 256 << 10;
 
     /** The kernel's name for a file from O_TMPFILE. */
     private static final Pattern UNNAMED = Pattern.compile("#[0-9]+");
@@ -217,7 +221,7 @@ final class FileSources {
     /** Returns a source with which the job keeps the path of a file that it only reads. */
     private Optional<JobFile> sameFileOf(UsedFile file) {
         if (target.isStorage()) {
-            return Optional.<JobFile>of(new JobFile.Preserved(file.path()))
+            return Optional.<JobFile>of(new JobFile.Preserved(file.path(), 0, 0))
                     .filter(_ -> file.status().type() == S_IFREG && !file.has(Use.WRITTEN));
         }
         return identity(file)
@@ -251,7 +255,21 @@ final class FileSources {
         if (file.has(Use.STREAM) && agent.call(Nr.ACCESS, path, W_OK) != 0) {
             throw new Unmovable(Obstacle.STREAM, "was opened with rights that the job's user lacks");
         }
-        return new JobFile.Shared(path);
+        return isWorthPreserving(file)
+                ? new JobFile.Preserved(
+                        path, file.status().inode(), file.status().bornNanos())
+                : new JobFile.Shared(path);
+    }
+
+    /**
+     * Shells and R read a script while they run it. An editor replaces the file, and a running job keeps the old one.
+     */
+    private boolean isWorthPreserving(UsedFile file) {
+        return target.isStorage()
+                && file.status().type() == S_IFREG
+                && file.status().size() <= MAX_PRESERVED_INPUT_BYTES
+                && Stream.of(Use.WRITTEN, Use.WATCHED, Use.OUTSIDER).noneMatch(file::has)
+                && agent.call(Nr.ACCESS, file.path(), R_OK) == 0;
     }
 
     private static void requireCopyable(UsedFile file) throws Unmovable {

@@ -28,6 +28,11 @@ public interface FileTarget {
         return false;
     }
 
+    /** Returns whether the job's files may be rolled back to their present state. */
+    default boolean mayRollBack() {
+        return false;
+    }
+
     /** Returns a destination that is not chosen yet. It shares all files, except the usual scratch directories. */
     static FileTarget unknown(List<String> scratchDirectories) {
         return _ -> Sharing.by(path -> path.equals("/var/tmp") || !scratchDirectories.contains(path));

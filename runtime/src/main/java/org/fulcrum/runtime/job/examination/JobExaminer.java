@@ -153,6 +153,9 @@ public final class JobExaminer implements AutoCloseable {
                             : sources.sourceOf(file, inventory, listing))
                     .toList();
             new CopyChecks(agent, inventory, files).check(listing.entries());
+            if (target.mayRollBack()) {
+                RollbackChecks.check(inventory);
+            }
             if (!isFrozen) {
                 target.roomIn(scope.scratchDirectories())
                         .ifPresent(rooms -> JobScratch.checkRoom(rooms, inventory, listing.entries(), files));

@@ -34,9 +34,17 @@ public sealed interface JobFile {
     @Numbered(7)
     record InContainer() implements JobFile {}
 
-    /** A file that may be replaced while the job is stored. The job gets the copy only if the path has other bytes. */
+    /**
+     * A file that may be replaced while the job is stored. The job gets the copy only if the path has other bytes. An
+     * open shared file has its inode number and its time of creation, and the job also keeps that file if it has
+     * changed.
+     */
     @Numbered(8)
-    record Preserved(@Numbered(1) String path) implements JobFile {}
+    record Preserved(
+            @Numbered(1) String path,
+            @Numbered(value = 2, optional = true) long inode,
+            @Numbered(value = 3, optional = true) long bornNanos)
+            implements JobFile {}
 
     /** A file that the job no longer has, because a relay or {@code --nohup} has replaced it. */
     @Numbered(9)
@@ -45,6 +53,11 @@ public sealed interface JobFile {
     /** The mailbox of the process with this pid in the job. */
     @Numbered(10)
     record Mailbox(@Numbered(1) String path, @Numbered(2) int owner) implements JobFile {}
+
+    /** Returns whether the job has a file open that other nodes see too. */
+    default boolean isShared() {
+        return this instanceof Shared || this instanceof Preserved preserved && preserved.inode != 0;
+    }
 
     /** Returns whether the content of the file follows the image. */
     default boolean isCopied() {

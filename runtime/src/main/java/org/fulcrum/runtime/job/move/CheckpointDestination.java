@@ -64,6 +64,11 @@ public final class CheckpointDestination extends ImageDestination {
         return true;
     }
 
+    @Override
+    public boolean mayRollBack() {
+        return true;
+    }
+
     /** In the pause, a full disk fails the checkpoint soon enough. */
     @Override
     public List<Reason> offer(Job job, JobUser user, Reservation.Cpu cpu, long bytes) {
@@ -127,7 +132,7 @@ public final class CheckpointDestination extends ImageDestination {
         context.reached(JobFaultPoint.JOB_CHECKPOINT_WRITTEN);
         // A node that takes the lease later removes the draft of the label first.
         draft().directory().writeLabel(label, store.keys().current(), () -> {
-            if (!guard.sync()) {
+            if (!guard.syncForCommit()) {
                 throw new IllegalStateException(guard.state().cause());
             }
             written.keep();

@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -158,16 +156,16 @@ abstract class ImageDestination implements JobDestination {
     void beginImage(SealedWriter writer, FrozenJob job) throws IOException {
         Job stored = draft().record.job();
         // Other writers have changed such a file all along.
-        List<String> watched = job.sharedFiles().stream()
+        List<FileVersions.Use> watched = job.sharedFiles().stream()
                 .filter(file -> !file.has(UsedFile.Use.OUTSIDER))
-                .map(UsedFile::path)
-                .filter(path -> stored.protection().stream().noneMatch(wanted -> wanted.exempts(path)))
+                .filter(file -> stored.protection().stream().noneMatch(wanted -> wanted.exempts(file.path())))
+                .map(file -> new FileVersions.Use(
+                        file.path(),
+                        stored.hasPeers() && file.has(UsedFile.Use.WRITTEN),
+                        file.has(UsedFile.Use.LOCKED),
+                        job.examination().files().get(file.index()).isCopied()))
                 .toList();
-        Set<String> written = job.sharedFiles().stream()
-                .filter(file -> stored.hasPeers() && file.has(UsedFile.Use.WRITTEN))
-                .map(UsedFile::path)
-                .collect(Collectors.toSet());
-        writer.writeRecord(FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(draft().ofJob, watched, written)));
+        writer.writeRecord(FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(draft().ofJob, watched)));
         memoryBytes = job.memoryBytes() + job.examination().fileBytes(true);
     }
 

@@ -4,17 +4,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
-import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.protection.Rollback;
+import org.fulcrum.runtime.job.protection.RollbackNotes;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.JobStore;
@@ -29,8 +26,16 @@ import org.fulcrum.runtime.move.steps.MoveProgress;
  * image. The resume must have the lease.
  */
 record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJob label) {
-    /** Returns the warnings. From now on, the label has the next epoch, and no undo log belongs to the image. */
-    List<Reason> prepare(MoveRecord resume, boolean acceptsChangedFiles, MoveProgress progress) throws IOException {
+    /** A guard renews its lease six times per timeout. This share also covers one late renewal. */
+    private static final int RUNNING_SHARE_OF_LEASE = 3;
+
+    private static final long MIN_RUNNING_MILLIS = 8_000;
+
+    /**
+     * Returns the notes of the rollbacks, which a refused resume keeps for the next one. From now on, the label has the
+     * next epoch, and no undo log belongs to the image.
+     */
+    RollbackNotes prepare(MoveRecord resume, boolean acceptsChangedFiles, MoveProgress progress) throws IOException {
         Job next = resume.job();
         JobStore store = context.store();
         ImageDirectory directory = store.open(agent, entry.name());
@@ -43,12 +48,19 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         }
         files.createLogDirectory();
         Optional<CheckpointFiles.Crash> crash = files.crashIn(label.job().epoch());
-        List<Reason> warnings = new ArrayList<>();
-        if (crash.isPresent()) {
-            warnings.addAll(rollBack(files, crash.get(), acceptsChangedFiles, () -> {
+        RollbackNotes notes;
+        if (crash.isEmpty()) {
+            notes = new RollbackNotes(
+                    agent,
+                    files.logDirectory(),
+                    label.checkpoint().isEmpty()
+                            ? 0
+                            : label.checkpoint().getFirst().firstLog());
+        } else {
+            notes = rollBack(files, crash.get(), acceptsChangedFiles, () -> {
                 progress.requireWanted();
                 requireLease(directory, resume);
-            }));
+            });
             context.reached(JobFaultPoint.JOB_ROLLED_BACK);
         }
         StoredJob.Checkpoint facts = new StoredJob.Checkpoint(
@@ -59,12 +71,13 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
                                 .mapToInt(StoredJob.Checkpoint::restarts)
                                 .sum()
                         + (crash.isPresent() ? 1 : 0));
+        notes.copyTo(facts.firstLog());
         directory.writeLabel(
                 label.continuedAs(next, context.self(), facts),
                 store.keys().current(),
                 () -> requireLease(directory, resume));
         files.removeUnused(facts);
-        return warnings;
+        return notes;
     }
 
     /** Another node takes the lease if this node is silent, and then continues the rollback. */
@@ -81,35 +94,46 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         return found.checkpoint().equals(label.checkpoint());
     }
 
-    private List<Reason> rollBack(
+    private RollbackNotes rollBack(
             CheckpointFiles files, CheckpointFiles.Crash crash, boolean acceptsChangedFiles, Rollback.Observer observer)
             throws IOException {
         long firstLog = label.checkpoint().getFirst().firstLog();
         JobParticipant participant = context.home().participantOf(label.job());
         Rollback.Options options = new Rollback.Options(
-                crash.leaseEndMillis(),
+                stopMillis(crash),
                 path -> FileCalls.mayBeStale(agent, path),
                 crash.isNodeOff(),
                 acceptsChangedFiles,
                 Duration.ofMillis(label.checkpoint().getFirst().leaseMillis()),
-                path -> participant.hasWrittenLast(agent, path));
+                (path, end) -> participant.hasWrittenLast(agent, path, end));
         String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
         try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options, observer)) {
-            List<String> conflicts = rollback.undo(
+            RollbackNotes notes = rollback.undo(
                     files.logs().stream().filter(number -> number >= firstLog).toList());
-            List<Reason> warnings = new ArrayList<>(
-                    List.of(Obstacle.RESTART.warning("the job has died on " + label.node() + ", and repeats about "
+            notes.add(
+                    RollbackNotes.Kind.RESTART,
+                    "the job has died on " + label.node() + ", and repeats about "
                             + Math.ceilDiv(lostMillis(files, crash), 1_000) + " s of work from its checkpoint of "
-                            + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS))));
+                            + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS));
             if (rollback.keepRemoved(kept)) {
-                warnings.add(Obstacle.RESTART.warning("the files of that work stay in " + kept + " for 7 days"));
+                notes.add(RollbackNotes.Kind.RESTART, "the files of that work stay in " + kept + " for 7 days");
             }
-            if (!conflicts.isEmpty()) {
-                warnings.add(
-                        Obstacle.CHANGED_FILE.warning("the rollback is incomplete: " + JobFindings.some(conflicts)));
-            }
-            return warnings;
+            return notes;
         }
+    }
+
+    /**
+     * Returns the time after which the job has written nothing. On a node that has only lost the checkpoint directory,
+     * the job has run until the end of its lease. A node that has failed has stopped soon after its last renewal.
+     */
+    private long stopMillis(CheckpointFiles.Crash crash) {
+        long leaseMillis = label.checkpoint().getFirst().leaseMillis();
+        boolean hasSurvived = !crash.isNodeOff()
+                && (label.node().equals(context.self())
+                        || context.home().otherNodes().contains(label.node()));
+        long runningMillis =
+                hasSurvived ? leaseMillis : Math.max(MIN_RUNNING_MILLIS, leaseMillis / RUNNING_SHARE_OF_LEASE);
+        return crash.leaseEndMillis() - Math.max(0, leaseMillis - runningMillis);
     }
 
     /** Returns the time from the checkpoint, or from a later resume, to the last renewal of the lease. */

@@ -5,8 +5,11 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
@@ -25,6 +28,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.job.increment.PageFileReader;
+import org.fulcrum.runtime.job.protection.RollbackNotes;
 import org.fulcrum.runtime.job.store.AccountGroups;
 import org.fulcrum.runtime.job.store.BlockObserver;
 import org.fulcrum.runtime.job.store.FileVersions;
@@ -101,10 +105,21 @@ public final class JobResume {
                                     cost.totalMillis(),
                                     cost.frozenMillis()),
                             warnings)
-                    : new MoveResult.Refused(List.of(progress.causeOf(failure.get())));
+                    : new MoveResult.Refused(List.of(withRestart(progress.causeOf(failure.get()))));
         } finally {
             promises.forEach(MemoryPromises.Promise::close);
         }
+    }
+
+    /** The user must learn of a rollback even if the job then stays stored. */
+    private Reason withRestart(Reason failure) {
+        String restart = warnings.stream()
+                .filter(warning -> warning.code().equals(Obstacle.RESTART.code()))
+                .map(Reason::text)
+                .collect(Collectors.joining("; "));
+        return restart.isEmpty()
+                ? failure
+                : Reason.blocker(failure.code(), failure.text() + "; its files are already rolled back: " + restart);
     }
 
     private Optional<Reason> refusal() {
@@ -134,9 +149,12 @@ public final class JobResume {
         progress.programFrozen();
         progress.jobMeasured(label.memoryBytes(), label.fileBytes());
         progress.phase(MovePhase.STREAM);
+        Set<String> recreated = new HashSet<>();
         if (label.job().isProtected()) {
-            warnings.addAll(new JobRestart(context, agent, entry, label)
-                    .prepare(handover.record(), options.acceptsChangedFiles(), progress));
+            RollbackNotes notes = new JobRestart(context, agent, entry, label)
+                    .prepare(handover.record(), options.acceptsChangedFiles(), progress);
+            warnings.addAll(notes.warnings());
+            recreated.addAll(notes.of(RollbackNotes.Kind.RECREATED));
         }
         BlockObserver observer = bytes -> {
             progress.requireWanted();
@@ -150,8 +168,8 @@ public final class JobResume {
                                 bytes -> observer.reached(
                                         label.fileBytes() - label.seal().fileBytes() + bytes))) {
             NumberedCodec.decode(FileVersions.class, reader.readRecord(FileVersions.ENTRY))
-                    .check(agent, options.acceptsChangedFiles())
-                    .ifPresent(warnings::add);
+                    .check(agent, options.acceptsChangedFiles(), inode -> recreated.contains(Long.toString(inode)))
+                    .forEach(warnings::add);
             JobParticipant participant = context.home().participantOf(label.job());
             context.prepareAncestor(root, handover.record(), participant);
             EarlyProcesses.Confinement confinement = keeper -> {

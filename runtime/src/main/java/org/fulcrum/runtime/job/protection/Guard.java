@@ -164,6 +164,11 @@ public final class Guard {
         return order("sync");
     }
 
+    /** Like {@link #sync}, but also returns false if a sync has failed since the last call. */
+    public boolean syncForCommit() {
+        return order("sync commit");
+    }
+
     /** Allows a restart from the present label, if the latest log is whole. Returns whether it is. */
     public boolean protect() {
         return order("protect");

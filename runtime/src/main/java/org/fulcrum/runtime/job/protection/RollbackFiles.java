@@ -1,5 +1,10 @@
 package org.fulcrum.runtime.job.protection;
 
+import static org.fulcrum.runtime.abi.FileControl.F_OFD_GETLK;
+import static org.fulcrum.runtime.abi.FileControl.F_UNLCK;
+import static org.fulcrum.runtime.abi.FileControl.F_WRLCK;
+import static org.fulcrum.runtime.abi.FileControl.LOCK_EX;
+import static org.fulcrum.runtime.abi.FileControl.LOCK_NB;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
@@ -9,10 +14,10 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.UTIME_OMIT;
 import static org.fulcrum.runtime.abi.StatLayout.S_IALLUGO;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +27,6 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
-import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
@@ -33,7 +37,7 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
     private static final long PART_BYTES = 64L << 20;
 
     Optional<FileStatus> status(String path) {
-        return FileStatus.fromServer(agent, path);
+        return FileStatus.lookUp(agent, path);
     }
 
     /** Returns a descriptor of the agent. The owner gets the missing permissions. */
@@ -57,17 +61,20 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
     /** Copies a range of an open file to the same offsets of another file, which is created if necessary. */
     void copyRange(int from, String to, long start, long end) throws IOException {
         int fd = open(to, O_WRONLY | O_CREAT);
-        agent.call(Nr.LSEEK, fd, start, SEEK_SET);
-        long sent = 1;
-        for (long offset = start; offset < end && sent > 0; offset += sent) {
-            deadline.suspend();
-            sent = Kernel.check(
-                    agent.call(Nr.SENDFILE, fd, from, longs(offset), Math.min(PART_BYTES, end - offset)),
-                    "writing " + to);
-            agent.call(Nr.FDATASYNC, fd);
-            deadline.renew();
+        try {
+            agent.call(Nr.LSEEK, fd, start, SEEK_SET);
+            long sent = 1;
+            for (long offset = start; offset < end && sent > 0; offset += sent) {
+                deadline.suspend();
+                sent = Kernel.check(
+                        agent.call(Nr.SENDFILE, fd, from, longs(offset), Math.min(PART_BYTES, end - offset)),
+                        "writing " + to);
+                agent.require("writing " + to, Nr.FDATASYNC, fd);
+                deadline.renew();
+            }
+        } finally {
+            agent.call(Nr.CLOSE, fd);
         }
-        agent.call(Nr.CLOSE, fd);
     }
 
     /** Copies a file that is no directory, and replaces an incomplete earlier copy. */
@@ -78,8 +85,11 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
             agent.require("creating " + to, Nr.SYMLINK, FileCalls.link(agent, from), to);
         } else if (source.type() == S_IFREG) {
             int fd = open(from, O_RDONLY);
-            copyRange(fd, to, 0, source.size());
-            agent.call(Nr.CLOSE, fd);
+            try {
+                copyRange(fd, to, 0, source.size());
+            } finally {
+                agent.call(Nr.CLOSE, fd);
+            }
             agent.call(Nr.CHOWN, to, -1, source.gid());
             setStatus(to, source.mode(), source.modifiedNanos());
         } else {
@@ -105,13 +115,18 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
         return result != -Errno.EXDEV && Kernel.check(result, "renaming " + from + " to " + to) == 0;
     }
 
-    /** SQLite refuses to write if its database has got another inode. */
-    boolean isDatabase(String path) {
-        String mark = "SQLite format 3";
-        ByteBuffer start = struct(mark.length());
-        int fd = open(path, O_RDONLY);
-        agent.call(Nr.READ, fd, start, mark.length());
+    /** Returns whether somebody holds a lock of fcntl(2) or flock(2). NFS shows both kinds to the first test. */
+    boolean isLocked(String path, FileStatus file) {
+        long fd = file.type() == S_IFREG || file.type() == S_IFDIR
+                ? agent.call(Nr.OPEN, path, O_NOFOLLOW | O_NONBLOCK)
+                : -1;
+        if (fd < 0) {
+            return false;
+        }
+        ByteBuffer lock = FileCalls.lock(F_WRLCK, 0, 0);
+        boolean isLocked = agent.call(Nr.FCNTL, fd, F_OFD_GETLK, lock) == 0 && lock.getShort(0) != F_UNLCK
+                || agent.call(Nr.FLOCK, fd, LOCK_EX | LOCK_NB) == -Errno.EAGAIN;
         agent.call(Nr.CLOSE, fd);
-        return SystemCalls.text(start, 0).equals(mark);
+        return isLocked;
     }
 }

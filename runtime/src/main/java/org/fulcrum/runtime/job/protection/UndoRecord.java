@@ -10,13 +10,25 @@ import java.nio.charset.StandardCharsets;
  *
  * @param position the offset of the record in its log
  * @param mode the type and the permissions of the file before the call
- * @param number the size for {@code STATUS}, and the offset for {@code BYTES}
+ * @param number the size for {@code STATUS} and {@code OBSERVED}, and the offset for {@code BYTES}
+ * @param serial identifies the file within its log, or the name for {@code CREATED} and {@code SETTLED}; 0 in version 1
  */
 record UndoRecord(
-        long position, Kind kind, String path, int mode, long inode, long number, long modifiedNanos, byte[] data) {
+        long position,
+        Kind kind,
+        String path,
+        int mode,
+        long inode,
+        long number,
+        long modifiedNanos,
+        long serial,
+        byte[] data) {
+    private static final int BY_MKDIR = 1;
+    private static final int WAS_FREE = 2;
+
     /** The kinds, in the order of their numbers. */
     enum Kind {
-        /** The name was free. The inode is that of its directory. */
+        /** The name gets a new file. The inode is that of its directory, and the number has flags. */
         CREATED,
         /** The data is the name under which the file is saved. */
         REMOVED,
@@ -27,7 +39,15 @@ record UndoRecord(
         /** The size, the mode and the time before the first change. */
         STATUS,
         /** The data is a part of the old content. */
-        BYTES
+        BYTES,
+        /** An old file gets a further name. The data is a path that it has. */
+        LINKED,
+        /** A file loses a name. The data is a path that it keeps. */
+        UNLINKED,
+        /** An {@link Observation}. It precedes all other records of its file. */
+        OBSERVED,
+        /** The log has observations of all files that the job has put under a name, and that still exist. */
+        SETTLED
     }
 
     String text() {
@@ -37,5 +57,22 @@ record UndoRecord(
     /** Returns whether the record concerns only the bytes or the status of a regular file. */
     boolean isOfContent() {
         return kind == Kind.BYTES || kind == Kind.STATUS && (mode & S_IFMT) == S_IFREG;
+    }
+
+    /** Returns whether a rollback must undo the record. */
+    boolean isChange() {
+        return kind != Kind.OBSERVED && kind != Kind.SETTLED;
+    }
+
+    boolean isOfMkdir() {
+        return kind == Kind.CREATED && (number & BY_MKDIR) != 0;
+    }
+
+    boolean isOfFreeName() {
+        return kind == Kind.CREATED && (number & WAS_FREE) != 0;
+    }
+
+    boolean isOfVersion1() {
+        return serial == 0;
     }
 }

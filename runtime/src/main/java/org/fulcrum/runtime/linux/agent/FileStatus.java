@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -22,6 +23,7 @@ import org.fulcrum.runtime.linux.sys.KernelException;
  * The result of statx(2).
  *
  * @param device the file system's major number in the low half, and its minor number in the high half
+ * @param bornNanos the time of the file's creation; 0 if its file system does not report that
  * @param major major number of a device file
  * @param minor minor number of a device file
  */
@@ -36,11 +38,17 @@ public record FileStatus(
         long usedBytes,
         long changedNanos,
         long modifiedNanos,
+        long bornNanos,
         int major,
         int minor) {
     private static final int STATX_BYTES = 256;
     private static final int BLOCK_BYTES = 512;
     private static final int BASIC_FIELDS = 0x7ff;
+    private static final int BIRTH_FIELD = 0x800;
+
+    /** The errors of a lookup that describe its path. All others are failures of the storage. */
+    private static final Set<Integer> PATH_ERRORS =
+            Set.of(Errno.ENOENT, Errno.ENOTDIR, Errno.ELOOP, Errno.EACCES, Errno.ENAMETOOLONG);
 
     /** Returns the cached status of a descriptor of the runtime. */
     public static FileStatus of(int fd) {
@@ -55,10 +63,13 @@ public record FileStatus(
 
     private static Optional<FileStatus> of(SystemCalls calls, int directory, String path, int flags) {
         ByteBuffer s = struct(STATX_BYTES);
-        if (calls.call(Nr.STATX, directory, path, flags, BASIC_FIELDS, s) != 0) {
-            return Optional.empty();
-        }
-        return Optional.of(new FileStatus(
+        return calls.call(Nr.STATX, directory, path, flags, BASIC_FIELDS | BIRTH_FIELD, s) == 0
+                ? Optional.of(decode(s))
+                : Optional.empty();
+    }
+
+    private static FileStatus decode(ByteBuffer s) {
+        return new FileStatus(
                 s.getChar(28),
                 s.getInt(20),
                 s.getInt(24),
@@ -69,13 +80,35 @@ public record FileStatus(
                 s.getLong(48) * BLOCK_BYTES,
                 nanos(s, 96),
                 nanos(s, 112),
+                (s.getInt(0) & BIRTH_FIELD) == 0 ? 0 : nanos(s, 80),
                 s.getInt(128),
-                s.getInt(132)));
+                s.getInt(132));
     }
 
     /** Like {@link #of(SystemCalls, String)}, but asks the file's server. */
     public static Optional<FileStatus> fromServer(SystemCalls calls, String path) {
         return of(calls, AT_FDCWD, path, AT_SYMLINK_NOFOLLOW | AT_STATX_FORCE_SYNC);
+    }
+
+    /** Like {@link #fromServer}, but throws {@link KernelException} if the storage fails. */
+    public static Optional<FileStatus> lookUp(SystemCalls calls, String path) {
+        ByteBuffer s = struct(STATX_BYTES);
+        int errno = (int) -calls.call(
+                Nr.STATX, AT_FDCWD, path, AT_SYMLINK_NOFOLLOW | AT_STATX_FORCE_SYNC, BASIC_FIELDS | BIRTH_FIELD, s);
+        if (errno != 0 && !PATH_ERRORS.contains(errno)) {
+            throw new KernelException("reading the status of " + path, errno);
+        }
+        return errno == 0 ? Optional.of(decode(s)) : Optional.empty();
+    }
+
+    /** Returns whether two times of creation are equal, or one of them is unknown. */
+    public static boolean mayBeSameBirth(long firstNanos, long secondNanos) {
+        return firstNanos == secondNanos || firstNanos == 0 || secondNanos == 0;
+    }
+
+    /** Returns whether this is the file that had an inode number and a time of creation, perhaps on another node. */
+    public boolean is(long earlierInode, long earlierBornNanos) {
+        return inode == earlierInode && mayBeSameBirth(bornNanos, earlierBornNanos);
     }
 
     /** Returns the cached status of the file behind a link in /proc. */

@@ -70,10 +70,10 @@ final class SlurmOutput {
         return paths;
     }
 
-    /** Returns whether a path is an output of a proxy, and no other job has written to it last. */
-    static boolean hasNoOtherWriter(BatchProxy proxy, UserAgent agent, String path) {
+    /** Returns whether a path is an output of a proxy, and no other job has written the last line before an offset. */
+    static boolean hasNoOtherWriter(BatchProxy proxy, UserAgent agent, String path, long end) {
         return (pathOf(proxy, 1).equals(path) || pathOf(proxy, 2).equals(path))
-                && (isOfOneJob(proxy, path) || endsWithLineOfSlurm(tail(agent, path)));
+                && (isOfOneJob(proxy, path) || endsWithLineOfSlurm(tail(agent, path, end)));
     }
 
     /**
@@ -92,11 +92,11 @@ final class SlurmOutput {
         return LAST_LINE.matcher(text).find();
     }
 
-    private static String tail(UserAgent agent, String path) {
+    private static String tail(UserAgent agent, String path, long end) {
         long fd = agent.call(Nr.OPEN, path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
         ByteBuffer bytes = struct(TAIL_BYTES);
-        long got = agent.call(
-                Nr.PREAD64, fd, bytes, TAIL_BYTES, Math.max(0, agent.call(Nr.LSEEK, fd, 0, SEEK_END) - TAIL_BYTES));
+        long size = Math.clamp(agent.call(Nr.LSEEK, fd, 0, SEEK_END), 0, Math.max(0, end));
+        long got = agent.call(Nr.PREAD64, fd, bytes, Math.min(size, TAIL_BYTES), Math.max(0, size - TAIL_BYTES));
         agent.call(Nr.CLOSE, fd);
         return new String(head(bytes, (int) Math.max(0, got)), StandardCharsets.ISO_8859_1);
     }

@@ -158,9 +158,9 @@ final class SlurmParticipant implements JobParticipant {
     }
 
     @Override
-    public boolean hasWrittenLast(UserAgent agent, String path) {
+    public boolean hasWrittenLast(UserAgent agent, String path, long end) {
         return BatchProxy.find(self, job)
-                .filter(proxy -> SlurmOutput.hasNoOtherWriter(proxy, agent, path))
+                .filter(proxy -> SlurmOutput.hasNoOtherWriter(proxy, agent, path, end))
                 .isPresent();
     }
 

@@ -3,26 +3,28 @@ package org.fulcrum.runtime.job.protection;
 import static org.awaitility.Awaitility.await;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ThrowingRunnable;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -36,27 +38,15 @@ final class GuardedProgram implements AutoCloseable {
     static final JobUser USER = new JobUser(61_002, 61_002, List.of());
     static final long COPY_LIMIT_BYTES = 16 << 20;
 
-    private static final String LOOP = """
-            import itertools, os, sys, time
-            control = sys.argv[1]
-            sys.path.insert(0, control)
-            os.chdir(sys.argv[2])
-            for number in itertools.count(1):
-                while not os.path.exists(f"{control}/{number}"): time.sleep(0.002)
-                try: exec(open(f"{control}/{number}").read()); answer = ""
-                except BaseException as error: answer = repr(error)
-                os.symlink("=" + answer, f"{control}/{number}.done")
-            """;
-
     final Path work;
+    final Path store;
     final UserAgent agent;
     final Guard guard;
     private final Agent.Programs programs;
-    private final Path control;
-    private final Path store;
+    private final PythonLoop loop;
+    private final List<ProcessId> neighbours = new ArrayList<>();
     private final Agent keeper;
     private final ProcessId keeperId;
-    private int statements;
     private long log;
 
     /** The program works in a new directory below {@code base}. Its checkpoint directory is below {@code storage}. */
@@ -67,13 +57,11 @@ final class GuardedProgram implements AutoCloseable {
         programs = Agent.Programs.unpack(Path.of("target", "guarded-program").toAbsolutePath());
         agent = new UserAgent(Agent.start(programs), USER, 0);
         work = createDirectory(base.resolve("work"));
-        control = createDirectory(base.resolve("control"));
+        Path control = createDirectory(base.resolve("control"));
         store = createDirectory(storage.resolve("store"));
         createDirectory(store.resolve("undo"));
         Files.createFile(store.resolve("lease.withdrawn.m.n1"));
-        try (InputStream script = Objects.requireNonNull(GuardedProgram.class.getResourceAsStream("changes.py"));
-                Agent root = Agent.start(programs)) {
-            Files.copy(script, control.resolve("changes.py"));
+        try (Agent root = Agent.start(programs)) {
             keeper = root.fork(CLONE_NEWPID, 0, SIGCHLD);
             keeperId = ProcessId.of(keeper.localPid());
             Guards guards = new Guards(base);
@@ -90,12 +78,8 @@ final class GuardedProgram implements AutoCloseable {
                             List.of("/proc", control.toString())));
             guard = guards.connect(guards.ofMove("m").orElseThrow());
         }
-        Agent program = keeper.fork(0, 0, SIGCHLD);
-        int pid = program.localPid();
-        program.become(USER);
-        program.execute(List.of("/usr/bin/python3", "-ISB", "-c", LOOP, control.toString(), work.toString()));
-        run("import changes");
-        guard.watch(pid);
+        loop = new PythonLoop(keeper.fork(0, 0, SIGCHLD), control, work);
+        guard.watch(loop.pid);
         guard.resumeTracing();
     }
 
@@ -104,18 +88,64 @@ final class GuardedProgram implements AutoCloseable {
         return path;
     }
 
+    int pid() {
+        return loop.pid;
+    }
+
     void start(String statement) throws IOException {
-        Files.move(
-                Files.writeString(control.resolve("next"), statement), control.resolve(Integer.toString(++statements)));
+        loop.start(statement);
     }
 
     void run(String statement) throws IOException {
-        start(statement);
-        Path answer = control.resolve(statements + ".done");
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(2))
-                .until(() -> Files.isSymbolicLink(answer));
-        assertEquals("=", Files.readSymbolicLink(answer).toString());
+        loop.run(statement);
+    }
+
+    /** Starts a program of the same user in the same directory, without a guard. */
+    PythonLoop startNeighbour() throws IOException {
+        Agent process = Agent.start(programs);
+        neighbours.add(ProcessId.of(process.localPid()));
+        return new PythonLoop(process, createDirectory(work.resolveSibling("neighbour")), work);
+    }
+
+    private List<UndoRecord> records() throws IOException {
+        List<UndoRecord> records = new ArrayList<>();
+        try (UndoLog file = new UndoLog(agent, store + "/undo/" + log)) {
+            file.forEach(records::add);
+        }
+        return records;
+    }
+
+    private static ConditionFactory awaitGuard() {
+        return await().atMost(Duration.ofSeconds(60)).pollInSameThread().pollInterval(Duration.ofMillis(10));
+    }
+
+    /** Waits until the guard has seen the results of all calls, and the program can write no file. */
+    void awaitClosedFiles() {
+        awaitGuard().until(() -> {
+            Map<Long, Boolean> isPending = new HashMap<>();
+            for (UndoRecord record : records()) {
+                switch (record.kind()) {
+                    case CREATED, SETTLED -> isPending.put(record.serial(), record.isChange());
+                    case OBSERVED ->
+                        isPending.put(
+                                record.serial(),
+                                Stream.of(Observation.Fact.OPEN, Observation.Fact.REMOVING)
+                                        .anyMatch(Observation.of(record)::has));
+                    default -> {}
+                }
+            }
+            return !isPending.containsValue(true);
+        });
+    }
+
+    /** Repeats a step until the guard has observed a fact of any file. */
+    void awaitFact(Observation.Fact fact, ThrowingRunnable step) {
+        awaitGuard().untilAsserted(() -> {
+            step.run();
+            assertTrue(records().stream()
+                    .anyMatch(record -> record.kind() == UndoRecord.Kind.OBSERVED
+                            && Observation.of(record).has(fact)));
+        });
     }
 
     /** Begins a log while the program waits. Returns its number. */
@@ -124,14 +154,15 @@ final class GuardedProgram implements AutoCloseable {
         return log;
     }
 
-    /** Ends the program as its keeper does at the end of the lease. */
+    /** Ends the program like a power failure, so the guard does not see the end. */
     void crash() {
+        guard.process().signal(SIGKILL);
         keeper.close();
         assertTrue(keeperId.awaitEnd(30_000) && guard.process().awaitEnd(30_000));
     }
 
-    /** Undoes all logs from one on. Returns the accepted conflicts. */
-    List<String> rollBack(long firstLog, Rollback.Options options, Rollback.Observer observer) throws IOException {
+    /** Undoes all logs from one on. */
+    RollbackNotes rollBack(long firstLog, Rollback.Options options, Rollback.Observer observer) throws IOException {
         try (UserAgent own = new UserAgent(Agent.start(programs), USER, 0);
                 Rollback rollback = new Rollback(own, store + "/undo", firstLog, options, observer)) {
             return rollback.undo(LongStream.rangeClosed(firstLog, log).boxed().toList());
@@ -142,7 +173,9 @@ final class GuardedProgram implements AutoCloseable {
     List<String> removed(long firstLog) throws IOException {
         List<String> contents = new ArrayList<>();
         for (String path : agent.list(store + "/undo/" + firstLog + ".removed")) {
-            contents.add(Files.readString(Path.of(path)).replace("\0", ""));
+            if (!path.endsWith("/index")) {
+                contents.add(Files.readString(Path.of(path)).replace("\0", ""));
+            }
         }
         return contents;
     }
@@ -160,6 +193,7 @@ final class GuardedProgram implements AutoCloseable {
                                     case S_IFREG ->
                                         List.of(
                                                 file.size(),
+                                                file.links(),
                                                 file.modifiedNanos(),
                                                 Arrays.hashCode(Files.readAllBytes(path)));
                                     case S_IFLNK -> Files.readSymbolicLink(path);
@@ -172,6 +206,7 @@ final class GuardedProgram implements AutoCloseable {
 
     @Override
     public void close() {
+        neighbours.forEach(process -> process.signal(SIGKILL));
         crash();
         agent.close();
     }

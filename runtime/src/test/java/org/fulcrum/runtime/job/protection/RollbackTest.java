@@ -1,7 +1,10 @@
 package org.fulcrum.runtime.job.protection;
 
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
+import static org.fulcrum.runtime.abi.ProcessFlags.MNT_DETACH;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.job.protection.RollbackNotes.Kind.CONFLICT;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets a real program change files below a guard, and rolls the changes back. Needs root, but no node. */
 @Tag("lab")
@@ -42,8 +46,8 @@ class RollbackTest {
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
     private static final Rollback.Options PLAIN = local(Long.MAX_VALUE, false);
 
-    private static Rollback.Options local(long leaseEndMillis, boolean acceptsConflicts) {
-        return new Rollback.Options(leaseEndMillis, _ -> false, false, acceptsConflicts, STEP_TIMEOUT);
+    private static Rollback.Options local(long stopMillis, boolean acceptsConflicts) {
+        return new Rollback.Options(stopMillis, _ -> false, false, acceptsConflicts, STEP_TIMEOUT);
     }
 
     static LongStream seeds() {
@@ -88,6 +92,7 @@ class RollbackTest {
                                             throw new InterruptedIOException();
                                         }
                                     })
+                            .of(CONFLICT)
                             .isEmpty();
                 } catch (InterruptedIOException crash) {
                     // The next node continues.
@@ -121,7 +126,7 @@ class RollbackTest {
                         }
                     }));
 
-            assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}));
+            assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}).of(CONFLICT));
             assertEquals(expected, program.tree());
         } finally {
             remove(storage);
@@ -148,7 +153,7 @@ class RollbackTest {
             }
             Files.writeString(program.work.resolve("other"), "of another job");
             program.crash();
-            assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}));
+            assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}).of(CONFLICT));
             assertEquals(Set.of("", "log", "other"), program.tree().keySet());
             assertEquals(Set.of("late\n", "new\n"), Set.copyOf(program.removed(first)));
         }
@@ -180,7 +185,8 @@ class RollbackTest {
                 assertEquals(0, Files.readString(table).lastIndexOf('b'));
 
                 long startNanos = System.nanoTime();
-                assertEquals(List.of(), program.rollBack(first, onServer, () -> {}));
+                assertEquals(
+                        List.of(), program.rollBack(first, onServer, () -> {}).of(CONFLICT));
                 assertTrue(System.nanoTime() - startNanos > timeout.toNanos());
                 dirtyPages.write(ByteBuffer.wrap(new byte[] {'c'}), 100_000);
             }
@@ -188,26 +194,109 @@ class RollbackTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"log, has changed after", "results/other, is in a directory"})
-    void fileOfAnotherWriterStopsTheRollback(String name, String cause, @TempDir Path base) throws IOException {
+    @Test
+    void changeOfAnOpenFileAfterTheCrashStopsTheRollback(@TempDir Path base) throws IOException {
         try (GuardedProgram program = new GuardedProgram(base, base)) {
             program.run("log = open('log', 'a', 1)");
             long first = program.checkpoint();
-            program.run("os.mkdir('results'); print('own', file=log)");
+            program.run("print('own', file=log)");
             program.crash();
             long end = System.currentTimeMillis();
             LockSupport.parkNanos(50_000_000);
-            Path file = Files.writeString(
-                    program.work.resolve(name), "other", StandardOpenOption.APPEND, StandardOpenOption.CREATE);
+            Path file = Files.writeString(program.work.resolve("log"), "other", StandardOpenOption.APPEND);
             String refusal = assertThrows(JobRefused.class, () -> program.rollBack(first, local(end, false), () -> {}))
                     .reason()
                     .text();
             assertTrue(
-                    refusal.contains(file + " " + cause)
+                    refusal.contains(file + " has changed after")
                             && Files.readString(file).endsWith("other"),
                     refusal);
-            assertEquals(1, program.rollBack(first, local(end, true), () -> {}).size());
+            assertEquals(
+                    1,
+                    program.rollBack(first, local(end, true), () -> {})
+                            .of(CONFLICT)
+                            .size());
+        }
+    }
+
+    /** gzip counts the links of a file, and SQLite compares its inode number. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "os.link('a', 'b')",
+                "os.link('a', 'b'); os.unlink('b'); assert os.stat('a').st_nlink == 1",
+                "os.link('a', 'b'); os.unlink('a'); assert os.stat('b').st_nlink == 1",
+                "os.link('a', 'b'); append('b', 'new'); os.unlink('a'); os.unlink('b')",
+                "write('a', 'new', 'r+'); os.unlink('a')"
+            })
+    void fileKeepsItsInodeAndGetsNoFurtherLink(String statement, @TempDir Path base) throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("write('a', 'old')");
+            SortedMap<String, String> expected = program.tree();
+            Object inode = Files.getAttribute(program.work.resolve("a"), "unix:ino");
+            long first = program.checkpoint();
+            program.run(statement);
+            program.crash();
+
+            assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}).of(CONFLICT));
+            assertEquals(expected, program.tree());
+            assertEquals(inode, Files.getAttribute(program.work.resolve("a"), "unix:ino"));
+        }
+    }
+
+    @Test
+    void removedLinkFromBeforeTheCheckpointNeedsNoCopy(@TempDir Path base) throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.checkpoint();
+            program.run("write('input', 'old'); os.link('input', 'staged')");
+            SortedMap<String, String> expected = program.tree();
+            long second = program.checkpoint();
+            program.run("os.unlink('staged'); assert os.stat('input').st_nlink == 1");
+            program.crash();
+
+            assertEquals(List.of(), program.rollBack(second, PLAIN, () -> {}).of(CONFLICT));
+            assertEquals(expected, program.tree());
+        }
+    }
+
+    @Test
+    void outputThatExceedsTheCheckpointDirectoryStaysOnItsOwnFileSystem(@TempDir Path base, @TempDir Path storage)
+            throws IOException {
+        RUNTIME.require("mounting", Nr.MOUNT, "work", base.toString(), "tmpfs", 0, "size=64m");
+        RUNTIME.require("mounting", Nr.MOUNT, "store", storage.toString(), "tmpfs", 0, "size=2m");
+        try (GuardedProgram program = new GuardedProgram(base, storage)) {
+            program.run("write('log', 'old')");
+            SortedMap<String, String> expected = program.tree();
+            long first = program.checkpoint();
+            program.run("append('log', 'x' * 3_000_000); write('new', 'x' * 4_000_000)");
+            program.crash();
+
+            assertEquals(List.of(), program.rollBack(first, PLAIN, () -> {}).of(RollbackNotes.Kind.DISCARDED));
+            assertEquals(expected, program.tree());
+            assertEquals(
+                    List.of(3_000_003L, 4_000_000L),
+                    RemovedFiles.annexesOf(program.agent, program.store + "/undo/1.removed").stream()
+                            .flatMap(annex -> program.agent.list(annex).stream())
+                            .map(path -> Path.of(path).toFile().length())
+                            .sorted()
+                            .toList());
+            assertTrue(Files.getFileStore(storage).getUsableSpace() > 1_800_000);
+        } finally {
+            Stream.of(base, storage).forEach(mount -> RUNTIME.call(Nr.UMOUNT2, mount.toString(), MNT_DETACH));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"os.symlink('/dev/zero', path)", "os.mkfifo(path)", "open(path, 'w').truncate(1 << 29)"})
+    void damagedProgressIsRefusedAtOnce(String statement, @TempDir Path base) throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("path = '../store/undo/1.progress'; " + statement);
+            long first = program.checkpoint();
+            program.crash();
+
+            String error = assertThrows(IllegalStateException.class, () -> program.rollBack(first, PLAIN, () -> {}))
+                    .toString();
+            assertTrue(error.contains("1.progress is damaged"), error);
         }
     }
 

@@ -1,0 +1,130 @@
+#define _GNU_SOURCE
+#include "holders.h"
+
+#include <fcntl.h>
+#include <linux/kcmp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "known_files.h"
+#include "processes.h"
+
+static void (*visitor)(struct file *file, const struct holder *holder);
+static const struct file *wanted;
+static bool is_complete, is_found;
+
+static bool is_open_for_writing(const char *link)
+{
+	struct stat status;
+
+	return lstat(link, &status) == 0 && (status.st_mode & S_IWUSR) != 0;
+}
+
+/* Uses cached attributes, because a question for the times would make NFS write the file back. */
+static void scan_descriptor(pid_t pid, int fd)
+{
+	struct holder holder = {.pid = pid, .fd = fd};
+	char path[64], text[96];
+	struct statx status;
+	struct file *file;
+
+	snprintf(path, sizeof(path), "/proc/%d/fd/%d", (int)pid, fd);
+	if (!is_open_for_writing(path) || statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, STATX_TYPE | STATX_INO | STATX_NLINK, &status) != 0 ||
+	    !S_ISREG(status.stx_mode) || status.stx_nlink == 0)
+		return;
+	file = known_file_at(makedev(status.stx_dev_major, status.stx_dev_minor), status.stx_ino);
+	snprintf(path, sizeof(path), "fdinfo/%d", fd);
+	if (file != NULL && process_read(pid, path, text, sizeof(text)) &&
+	    sscanf(text, "pos: %ld flags: %o", &holder.offset, (unsigned *)&holder.flags) == 2)
+		visitor(file, &holder);
+}
+
+static void scan_process(pid_t pid)
+{
+	if (!process_for_each(pid, "fd", scan_descriptor) && !process_is_keeper(pid))
+		is_complete = false;
+}
+
+bool holders_scan(pid_t keeper, void (*visit)(struct file *file, const struct holder *holder))
+{
+	visitor = visit;
+	is_complete = true;
+	process_for_descendants(keeper, scan_process);
+	return is_complete;
+}
+
+void holders_add(struct holders *holders, const struct holder *holder)
+{
+	holders->is_incomplete |= holders->processes == MAX_HOLDERS || holders->descriptions == MAX_HOLDERS;
+	if (holders->is_incomplete)
+		return;
+	if (holders->processes == 0 || holders->pids[holders->processes - 1] != holder->pid)
+		holders->pids[holders->processes++] = holder->pid;
+	for (const struct holder *first = holders->firsts; first < holders->firsts + holders->descriptions; first++) {
+		long order = syscall(SYS_kcmp, first->pid, holder->pid, KCMP_FILE, first->fd, holder->fd);
+
+		holders->is_incomplete = order < 0;
+		if (order <= 0)
+			return;
+	}
+	holders->firsts[holders->descriptions++] = *holder;
+	holders->has_overwriter |= (holder->flags & O_APPEND) == 0;
+	holders->offset_sum += (unsigned long long)holder->offset;
+	if (holder->offset > holders->max_offset)
+		holders->max_offset = holder->offset;
+}
+
+void holders_scan_mappings(pid_t pid, void (*visit)(const struct mapping *mapping))
+{
+	char path[96], *line = NULL, text[PATH_MAX], access[8];
+	unsigned long start, end, offset, inode;
+	size_t size_bytes = 0;
+	FILE *maps;
+
+	snprintf(path, sizeof(path), "/proc/%d/maps", (int)pid);
+	maps = fopen(path, "re");
+	while (maps != NULL && getline(&line, &size_bytes, maps) > 0) {
+		ssize_t length;
+
+		if (sscanf(line, "%lx-%lx %7s %lx %*s %lu", &start, &end, access, &offset, &inode) != 5 || access[3] != 's')
+			continue;
+		snprintf(path, sizeof(path), "/proc/%d/map_files/%lx-%lx", (int)pid, start, end);
+		length = is_open_for_writing(path) ? readlink(path, text, sizeof(text) - 1) : 0;
+		if (length > 0 && *text == '/') {
+			text[length] = '\0';
+			visit(&(struct mapping){pid, inode, (off_t)offset, access[1] == 'w', text});
+		}
+	}
+	free(line);
+	if (maps != NULL)
+		fclose(maps);
+}
+
+static void compare_descriptor(struct file *file, const struct holder *holder)
+{
+	(void)holder;
+	is_found |= file == wanted;
+}
+
+static void compare_mapping(const struct mapping *mapping)
+{
+	is_found |= mapping->inode == wanted->inode;
+}
+
+static void search_mappings(pid_t pid)
+{
+	holders_scan_mappings(pid, compare_mapping);
+}
+
+bool holders_exist(pid_t keeper, const struct file *file)
+{
+	wanted = file;
+	is_found = false;
+	if (!holders_scan(keeper, compare_descriptor))
+		return true;
+	process_for_descendants(keeper, search_mappings);
+	return is_found;
+}

@@ -1,0 +1,48 @@
+/* Finds the descriptors and mappings through which the job can write without a call that waits. Used by one thread. */
+#ifndef FULCRUM_HOLDERS_H
+#define FULCRUM_HOLDERS_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+enum { MAX_HOLDERS = 16 };
+
+/* A descriptor that is open for writing. */
+struct holder {
+	pid_t pid;
+	int fd, flags;
+	off_t offset;
+};
+
+/* The open file descriptions of one file. Each write(2) moves the offset of one of them. */
+struct holders {
+	int descriptions, processes;
+	bool is_incomplete, has_overwriter; /* an overwriter lacks O_APPEND */
+	unsigned long long offset_sum;
+	off_t max_offset;
+	struct holder firsts[MAX_HOLDERS];
+	pid_t pids[MAX_HOLDERS];
+};
+
+/* A shared mapping of a file that was open for writing. */
+struct mapping {
+	pid_t pid;
+	ino_t inode;
+	off_t offset;
+	bool is_writable;
+	const char *path;
+};
+
+struct file;
+
+/* Visits the job's descriptors of the known files. Returns false if a process hides its descriptors. */
+bool holders_scan(pid_t keeper, void (*visit)(struct file *file, const struct holder *holder));
+
+void holders_add(struct holders *holders, const struct holder *holder);
+
+void holders_scan_mappings(pid_t pid, void (*visit)(const struct mapping *mapping));
+
+/* Returns whether the job may have a descriptor or a mapping of a file. */
+bool holders_exist(pid_t keeper, const struct file *file);
+
+#endif

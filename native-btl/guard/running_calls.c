@@ -1,0 +1,121 @@
+#define _GNU_SOURCE
+#include "running_calls.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+
+#include "processes.h"
+#include "support.h"
+#include "tracer.h"
+
+/* The kernel estimates the time in user mode, so one tick proves nothing. */
+enum { ANY_WRITE = -2, USER_TIME_FIELD = 14, PROVING_TICKS = 3, BUCKETS = 256 };
+
+static struct call {
+	struct call *next;
+	pid_t tid;
+	long number;
+	long long user_ticks; /* when the thread was first found running; -1 before that */
+	int *counter;
+} *calls[BUCKETS];
+
+static pid_t waiting_tid;
+static long waiting_number;
+static int *writes_counter;
+
+static void add(pid_t tid, long number, int *counter)
+{
+	struct call *call = require(malloc(sizeof(*call)));
+
+	*call = (struct call){calls[tid % BUCKETS], tid, number, -1, counter};
+	calls[tid % BUCKETS] = call;
+	++*counter;
+}
+
+static void remove_if(struct call **link, bool (*has_returned)(struct call *call))
+{
+	for (struct call *call; (call = *link) != NULL;)
+		if (has_returned(call)) {
+			*link = call->next;
+			--*call->counter;
+			free(call);
+		} else {
+			link = &call->next;
+		}
+}
+
+static bool is_of_waiting_thread(struct call *call)
+{
+	return call->tid == waiting_tid;
+}
+
+void running_calls_begin(pid_t tid, long number)
+{
+	waiting_tid = tid;
+	waiting_number = number;
+	remove_if(&calls[tid % BUCKETS], is_of_waiting_thread);
+}
+
+void running_calls_count(int *counter)
+{
+	if (waiting_tid != 0)
+		add(waiting_tid, waiting_number, counter);
+}
+
+static void add_write(pid_t pid, int tid)
+{
+	(void)pid;
+	add(tid, ANY_WRITE, writes_counter);
+}
+
+void running_calls_count_writes(pid_t pid, int *counter)
+{
+	writes_counter = counter;
+	process_for_each(pid, "task", add_write);
+}
+
+static bool is_write(long number)
+{
+	return number == SYS_write || number == SYS_writev || number == SYS_sendfile || number == SYS_splice ||
+	       number == SYS_copy_file_range;
+}
+
+/* /proc shows the call of a sleeping thread. A running thread has left its call when it has used time in user mode. */
+static bool has_left_call(struct call *call)
+{
+	char text[32];
+	long long ticks;
+
+	if (!process_read(call->tid, "syscall", text, sizeof(text))) {
+		if (!process_has_memory(call->tid))
+			return true;
+	} else if (strncmp(text, "running", strlen("running")) != 0) {
+		return call->number == ANY_WRITE ? !is_write(atol(text)) : atol(text) != call->number;
+	}
+	ticks = thread_stat_field(call->tid, USER_TIME_FIELD);
+	if (call->user_ticks < 0)
+		call->user_ticks = ticks;
+	return ticks >= call->user_ticks + PROVING_TICKS;
+}
+
+void running_calls_update(void)
+{
+	waiting_tid = 0;
+	tracer_use_rights(true);
+	for (int i = 0; i < BUCKETS; i++)
+		remove_if(&calls[i], has_left_call);
+	tracer_use_rights(false);
+}
+
+static bool is_any(struct call *call)
+{
+	return call != NULL;
+}
+
+void running_calls_clear(void)
+{
+	waiting_tid = 0;
+	for (int i = 0; i < BUCKETS; i++)
+		remove_if(&calls[i], is_any);
+}

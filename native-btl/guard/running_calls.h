@@ -1,0 +1,25 @@
+/*
+ * Finds out when the calls that the guard has let pass have returned. The kernel does not report that. Until then, the
+ * state of a file says nothing about the result of such a call. Used by one thread.
+ */
+#ifndef FULCRUM_RUNNING_CALLS_H
+#define FULCRUM_RUNNING_CALLS_H
+
+#include <sys/types.h>
+
+/* Notes the call that waits for the guard now. All earlier calls of its thread have returned. */
+void running_calls_begin(pid_t tid, long number);
+
+/* Raises a counter until the waiting call has returned. */
+void running_calls_count(int *counter);
+
+/* Raises a counter until the writes that a process may have begun have returned. */
+void running_calls_count_writes(pid_t pid, int *counter);
+
+/* Lowers the counters of the calls that have returned. */
+void running_calls_update(void);
+
+/* Lowers all counters. The job must be frozen. */
+void running_calls_clear(void);
+
+#endif

@@ -1,0 +1,46 @@
+/*
+ * Tells the job's writes from those of other programs, which may run on other nodes (docs/engineers/checkpoints.md).
+ * A file is watched from a call of the job until the job can no longer write it. Used by one thread.
+ */
+#ifndef FULCRUM_WRITERS_H
+#define FULCRUM_WRITERS_H
+
+#include "known_files.h"
+
+/* The effects of a call. Without any, the call concerns only a name of the file. */
+enum {
+	USE_WRITE = 1 << 0,	/* it changes the file */
+	USE_STREAM = 1 << 1,	/* write(2) may follow */
+	USE_UPDATE = 1 << 2,	/* like USE_STREAM, except for a database, which is written only with pwrite(2) */
+	USE_SHAREABLE = 1 << 3, /* it appends or updates, as programs do that share a file */
+	USE_REMOVAL = 1 << 4	/* it removes the last name */
+};
+
+/* Precedes a call. */
+void writers_note(struct file *file, const struct target *target, unsigned use);
+
+/* Precedes a change of a watched file through a descriptor whose name is gone. */
+void writers_note_call(struct watch *watch);
+
+/* Returns whether a call that concerns a file may still run. */
+bool writers_has_calls(const struct file *file);
+
+/* Follows writers_note, and precedes a record with the file's serial number. */
+void writers_introduce(struct file *file);
+
+/* Follows writers_note. The file may get this path, and a directory takes its files along. */
+void writers_note_path(struct file *file, const char *path);
+
+/* Notes that another file has got the inode number of a file. */
+void writers_note_gone(struct file *file, const char *path);
+
+/* Notes that a process has a shared mapping of a file. */
+void writers_note_mapping(void);
+
+/* Logs what has happened to the watched files. Returns whether a further check must follow soon. */
+bool writers_check(pid_t keeper);
+
+/* Forgets all files. */
+void writers_clear(void);
+
+#endif
