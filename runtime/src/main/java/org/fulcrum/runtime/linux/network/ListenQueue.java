@@ -9,7 +9,6 @@ import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDTIMEO;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
-import static org.fulcrum.runtime.abi.SocketFlags.TCP_MAXSEG;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_WINDOW_CLAMP;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
@@ -105,7 +104,7 @@ public record ListenQueue(NetworkNamespace namespace) {
         TcpRepair.setSequence(client, TcpRepair.SEND_QUEUE, first);
         TcpRepair.bind(client, state.peerAddress());
         TcpRepair.end(client);
-        TcpRepair.set(client, TCP_MAXSEG, state.terms().segmentBytes());
+        TcpRepair.limitSegments(client, state.terms());
         TcpRepair.setBuffers(client, in.bytes().length + (1 << 20), 1 << 29);
         TcpRepair.set(
                 client, TCP_WINDOW_CLAMP, 0xffff << (state.terms().scales() & 0xf)); // decides the scale of the window

@@ -68,6 +68,7 @@ public final class TcpRepair {
     private static final int OPTION_SCALES = 3;
     private static final int OPTION_SACK = 4;
     private static final int WINDOW_BYTES = 20;
+    private static final int MAX_SEGMENT_BYTES = 32_767;
     private static final int MAX_ADDRESS_BYTES = 28;
     private static final int PART_BYTES = 32 << 10;
     private static final int SPARE_BYTES = 1 << 20;
@@ -233,12 +234,17 @@ public final class TcpRepair {
             Kernel.check(result == -Errno.EINPROGRESS ? 0 : result, "connecting to another part");
         } else {
             setSequence(fd, RECEIVE_QUEUE, state.receiving().sequence());
-            set(fd, TCP_MAXSEG, state.terms().segmentBytes()); // after the connect, segments would stay at 536 bytes
+            limitSegments(fd, state.terms()); // after the connect, segments would stay at 536 bytes
             connect(fd, state.peerAddress());
             setOptions(fd, state.terms());
             fill(fd, state);
         }
         Descriptors.setOption(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+    }
+
+    /** With a large MTU, TCP_MAXSEG reports a size that it does not accept. */
+    static void limitSegments(int fd, TcpState.Terms terms) {
+        set(fd, TCP_MAXSEG, Math.min(terms.segmentBytes(), MAX_SEGMENT_BYTES));
     }
 
     static void bind(int fd, byte[] address) {
