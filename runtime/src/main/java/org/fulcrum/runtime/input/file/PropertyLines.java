@@ -173,7 +173,7 @@ public record PropertyLines(Path file, List<Entry> all) {
             throw wrong(key, text, "a full path; Fulcrum expands neither ~ nor variables");
         }
         try {
-            return text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text));
+            return text.isEmpty() || text.equalsIgnoreCase("none") ? Optional.empty() : Optional.of(Path.of(text));
         } catch (InvalidPathException unusable) {
             throw wrong(key, text, "a path whose characters the locale has; set LC_ALL=C.UTF-8");
         }

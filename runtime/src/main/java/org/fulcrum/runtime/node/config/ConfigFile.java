@@ -130,14 +130,18 @@ public final class ConfigFile {
                 new JobStore.Rules(seconds("checkpoint.lease", JobStore.Rules.DEFAULT.lease()), copyLimit()),
                 slurmRules(),
                 new NodeConfig.RebootRules(
-                        value("reboot.command", "").strip(),
-                        value("reboot.check", "").strip(),
+                        command("reboot.command"),
+                        command("reboot.check"),
                         seconds("reboot.timeout", NodeConfig.RebootRules.DEFAULT.timeout())),
                 new NodeConfig.FenceRules(
-                        value("fence.command", "").strip(),
+                        command("fence.command"),
                         word("fence.nodes", "protected", "protected|all", "protected or all")
                                 .equals("protected"),
                         seconds("fence.timeout", NodeConfig.FenceRules.DEFAULT.timeout())));
+    }
+
+    private String command(String key) {
+        return ConfiguredCommand.unquoted(value(key, "").strip());
     }
 
     private SlurmRules slurmRules() throws InvalidFileException {
@@ -410,8 +414,9 @@ public final class ConfigFile {
         return text;
     }
 
-    /** Returns the value of a key, without its comment. */
+    /** Returns the value of a key, without its comment. The manual prints an empty default as {@code none}. */
     private String value(String key, String defaultValue) {
-        return entries.get(key).map(PropertyLines.Entry::value).orElse(defaultValue);
+        String text = entries.get(key).map(PropertyLines.Entry::value).orElse(defaultValue);
+        return defaultValue.isEmpty() && text.equalsIgnoreCase("none") ? "" : text;
     }
 }

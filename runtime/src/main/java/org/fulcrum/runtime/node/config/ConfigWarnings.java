@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
+import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
@@ -42,7 +43,15 @@ public final class ConfigWarnings {
     public static List<Diagnosis> of(Path file) {
         try {
             ConfigWarnings check = new ConfigWarnings(PropertyLines.readConfiguration(file));
-            check.checkAddress(new ConfigFile(check.entries).config());
+            NodeConfig config = new ConfigFile(check.entries).config();
+            check.checkAddress(config);
+            check.checkCommand("reboot.command", config.reboot().command());
+            check.checkCommand("reboot.check", config.reboot().check());
+            check.checkCommand("fence.command", config.fence().command());
+            config.jobStore()
+                    .flatMap(JobStore::problem)
+                    .ifPresent(problem -> check.warn(
+                            "checkpoint.directory", problem, "until then, no job can be stored or protected"));
             Stream.of("people.admin", "people.operator", "people.viewer")
                     .flatMap(key -> check.entries.get(key).stream())
                     .forEach(check::checkPeople);
@@ -73,6 +82,17 @@ public final class ConfigWarnings {
     private void warn(PropertyLines.Entry entry, String text, String fix) {
         warnings.add(Level.WARNING.of(
                 "config", PlainText.of(entries.file() + ":" + entry.line() + ": " + entry.key() + ": " + text), fix));
+    }
+
+    private void warn(String key, String text, String fix) {
+        entries.get(key).ifPresent(entry -> warn(entry, text, fix));
+    }
+
+    private void checkCommand(String key, String line) {
+        if (!line.isEmpty()) {
+            ConfiguredCommand.problem(line)
+                    .ifPresent(problem -> warn(key, problem, "write a line that /bin/sh can run, or remove the key"));
+        }
     }
 
     private void checkAddress(NodeConfig config) {

@@ -386,4 +386,54 @@ class ConfigFileTest {
                         .size()
                 <= 1);
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "reboot.check",
+                "reboot.command",
+                "fence.command",
+                "checkpoint.directory",
+                "record.directory",
+                "seeds",
+                "slurm.movable",
+                "cpu.hide",
+                "tls.ca",
+                "site.gateways"
+            })
+    void noneMeansTheEmptyDefault(String key) throws Exception {
+        assertEquals(ConfigFile.read(file("node.name=n1")), ConfigFile.read(file("node.name=n1", key + "=none")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"test $1 = n2\"",
+                "'test \"$1\" = n2'",
+                "\"test\" \"$1\" = \"n2\"",
+                "A=1 test $1 = n2",
+                "if true; then :; fi"
+            })
+    void commandRunsWithOrWithoutQuotes(String line) throws Exception {
+        Path file = file("fence.command=" + line);
+
+        assertEquals(
+                Optional.empty(),
+                ConfiguredCommand.run(ConfigFile.read(file).fence().command(), Duration.ofMinutes(1), "n2"));
+        assertEquals(List.of(), ConfigWarnings.lines(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "reboot.command=sytsemctl reboot",
+                "reboot.check=/etc/passwd",
+                "fence.command=echo \"$1",
+                "checkpoint.directory=/no/such/place"
+            })
+    void valueThatWouldFailLaterGetsAWarning(String line) throws Exception {
+        String warnings = ConfigWarnings.lines(file(line)).toString();
+
+        assertTrue(warnings.contains(":1: " + line.substring(0, line.indexOf('='))), warnings);
+    }
 }
