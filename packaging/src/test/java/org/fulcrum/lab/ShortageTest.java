@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -154,5 +158,46 @@ class ShortageTest {
         } finally {
             lab.fulcrum("n1", "policy", "automation=manual").requireSuccess();
         }
+    }
+
+    /** In a full cgroup, the pages that a round brings back could get a program killed. */
+    @Test
+    void roundsLeaveSwappedPagesInTheSwapSpace() throws IOException {
+        String script = """
+    import mmap, os, time
+    pages = mmap.mmap(-1, 200 << 20, mmap.MAP_PRIVATE)
+    for _ in range(200): pages.write(b'x' * (1 << 20))
+    pages.madvise(21)  # MADV_PAGEOUT
+    os.symlink(os.environ['FULCRUM_JOB'], 'job')
+    while not os.path.exists('go'): time.sleep(0.1)
+    print(open('/proc/self/status').read().split('VmSwap:')[1].split()[0])
+    """;
+        Path directory = Files.createTempDirectory(lab.stateDirectory(), "job");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Process caller = lab.startCommand(
+                "n1",
+                "setpriv",
+                "--reuid=nobody",
+                "--regid=nogroup",
+                "--clear-groups",
+                "env",
+                "-C",
+                directory.toString(),
+                "sh",
+                "-c",
+                "exec fulcrum run --protect 1h -- /usr/bin/python3 -c \"$0\" </dev/null >out 2>&1",
+                script);
+        until("the job is swapped out", () -> Files.isSymbolicLink(directory.resolve("job")));
+
+        CommandResult checkpoint = lab.fulcrum(
+                "n1",
+                "checkpoint",
+                Files.readSymbolicLink(directory.resolve("job")).toString());
+        Files.createFile(directory.resolve("go"));
+
+        checkpoint.requireSuccess();
+        Lab.awaitResult(caller, TIMEOUT).requireSuccess();
+        String swappedKilobytes = Files.readString(directory.resolve("out")).strip();
+        assertTrue(Long.parseLong(swappedKilobytes) > 150_000, swappedKilobytes);
     }
 }

@@ -46,4 +46,7 @@ public final class MapFlags {
 
     /** Lets children inherit a mapping. */
     public static final int MADV_DOFORK = 11;
+
+    /** Swaps pages out. */
+    public static final int MADV_PAGEOUT = 21;
 }

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.precopy;
 
-import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -99,7 +97,7 @@ public final class IncrementalCopy implements AutoCloseable {
         for (TrackedMemory memory : tracked.values()) {
             PageRuns.Builder read = new PageRuns.Builder();
             store.write(memory.id(), memory.unsent(), (address, to, length) -> {
-                long bytes = Math.max(0, memory.memory().copy(false, address, to, length)) & -PAGE_BYTES;
+                long bytes = memory.read(address, to, length);
                 read.add(address, address + bytes);
                 return (int) bytes;
             });

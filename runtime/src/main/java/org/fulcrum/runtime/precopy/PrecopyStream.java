@@ -57,8 +57,7 @@ final class PrecopyStream implements AutoCloseable {
         List<PageRun> read = new ArrayList<>();
         long at = FrameHeader.BYTES;
         for (PageRun range : ranges) {
-            long bytes = Math.max(0, process.memory().copy(false, range.start(), frame.at(at), range.length()))
-                    & -PAGE_BYTES;
+            long bytes = process.read(range.start(), frame.at(at), range.length());
             if (bytes > 0) {
                 read.add(new PageRun(range.start(), range.start() + bytes));
             }

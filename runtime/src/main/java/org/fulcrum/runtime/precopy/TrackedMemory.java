@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.precopy;
 
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.memory.HugePages;
@@ -16,6 +19,7 @@ import org.fulcrum.runtime.linux.pages.PageScan;
 import org.fulcrum.runtime.linux.pages.PageSelection;
 import org.fulcrum.runtime.linux.pages.ProtectionTracker;
 import org.fulcrum.runtime.linux.pages.SoftDirtyTracker;
+import org.fulcrum.runtime.linux.pages.SwappedPages;
 import org.fulcrum.runtime.linux.pages.WriteTracker;
 import org.fulcrum.runtime.linux.proc.PinnedPages;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -52,6 +56,7 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
     private List<MemoryArea> stagedAreas = List.of();
     private AreaPages existing = AreaPages.NONE;
     private PageRuns current = PageRuns.NONE;
+    private volatile Optional<SwappedPages> swapped = Optional.empty();
     private boolean isGivenUp;
     private boolean hasOlderReads;
 
@@ -114,9 +119,13 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
         return process;
     }
 
-    /** Returns the file through which the pages must be read. It does not follow the process into another program. */
-    ProcessMemoryFile memory() {
-        return memory;
+    /**
+     * Copies pages to an address of the runtime, and returns their size. Stops at a page that the process has unmapped.
+     * Does not follow the process into another program. Thread-safe.
+     */
+    long read(long address, long to, long length) {
+        LongSupplier copy = () -> Math.max(0, memory.copy(false, address, to, length)) & -PAGE_BYTES;
+        return swapped.map(pages -> pages.keepOutDuring(address, length, copy)).orElseGet(copy::getAsLong);
     }
 
     /** Finds the pages for the next round of a move, and begins a new period. */
@@ -140,6 +149,7 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
 
     private void scan(List<Vma> all, WriteTracker.Stop stop) throws IOException {
         int pid = process.localPid();
+        swapped = SwappedPages.of(pid);
         List<Vma> mappings = isGivenUp ? List.of() : all;
         try {
             WriteTracker.Scan scan = tracker.restart(

@@ -1,13 +1,16 @@
 package org.fulcrum.runtime.linux.pages;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.LongBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.PageRuns;
@@ -21,11 +24,11 @@ import org.fulcrum.runtime.platform.Vma;
 final class PagemapFile implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 19;
     static final long PRESENT = 1L << 63;
-    private static final long SWAPPED = 1L << 62;
+    static final long SWAPPED = 1L << 62;
     static final long FILE_OR_SHARED = 1L << 61;
     private static final long GUARD = 1L << 58;
     static final long EXCLUSIVE = 1L << 56;
-    private static final long SOFT_DIRTY = 1L << 55;
+    static final long SOFT_DIRTY = 1L << 55;
     static final long FRAME_MASK = SOFT_DIRTY - 1;
 
     private final int fd;
@@ -98,6 +101,19 @@ final class PagemapFile implements AutoCloseable {
      */
     static boolean changed(long word, boolean shared) {
         return (word & (PRESENT | SWAPPED)) != 0 && (word & GUARD) == 0 && (shared || (word & FILE_OR_SHARED) == 0);
+    }
+
+    /** Returns the words of a few pages; zeros if the process has ended. */
+    static LongBuffer wordsOf(int pid, long address, int pages) {
+        NativeMemory words = new NativeMemory((long) pages * Long.BYTES);
+        int file = Descriptors.open("/proc/" + pid + "/pagemap", O_RDONLY, 0);
+        if (file >= 0) {
+            Kernel.call(Nr.PREAD64, file, words.address(), words.size(), address / PAGE_BYTES * Long.BYTES);
+            Descriptors.close(file);
+        }
+        return ByteBuffer.wrap(words.get(0, pages * Long.BYTES))
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .asLongBuffer();
     }
 
     /** A page that is freed and then read becomes the page of zeros, without a soft-dirty bit. */

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -24,6 +25,7 @@ public final class SoftDirtyTracker implements WriteTracker {
     private final int pid;
     private boolean hasStarted;
     private boolean beganInStop;
+    private Optional<SoftDirtyCanary> canary = Optional.empty();
 
     public SoftDirtyTracker(int pid) {
         this.pid = pid;
@@ -79,6 +81,7 @@ public final class SoftDirtyTracker implements WriteTracker {
     private boolean clear() {
         try {
             Files.writeString(Path.of("/proc/" + pid + "/clear_refs"), CLEAR_SOFT_DIRTY, StandardOpenOption.WRITE);
+            canary = SoftDirtyCanary.plant(pid);
             return true;
         } catch (IOException ended) {
             return false;
@@ -95,7 +98,9 @@ public final class SoftDirtyTracker implements WriteTracker {
         } finally {
             Descriptors.close(fd);
         }
-        return new Scan(existing.build(), unwritten.build());
+        return new Scan(
+                existing.build(),
+                canary.filter(SoftDirtyCanary::isCleared).isPresent() ? PageRuns.NONE : unwritten.build());
     }
 
     @Override

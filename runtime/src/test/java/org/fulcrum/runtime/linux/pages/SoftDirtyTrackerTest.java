@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -29,6 +31,18 @@ class SoftDirtyTrackerTest {
         try (DescriptorPool pool = new DescriptorPool()) {
             assertTrue(pool.add(Descriptors.open("/proc/self/clear_refs", O_WRONLY, 0)) >= 0);
             assertEquals(0, trackedBytes());
+        }
+    }
+
+    @Test
+    void programThatHasClearedItsBitsHasNoUnwrittenPages() throws IOException {
+        List<Vma> stack = ProcFs.mappings(pid).stream().filter(Vma::stack).toList();
+        try (WriteTracker tracker = new SoftDirtyTracker(pid)) {
+            assertNotEquals(0, tracker.restart(stack, _ -> false).existing().bytes());
+
+            Files.writeString(Path.of("/proc/self/clear_refs"), "4");
+
+            assertEquals(0, tracker.read(stack).unwritten().bytes());
         }
     }
 }
