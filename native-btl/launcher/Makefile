@@ -14,7 +14,7 @@ $(OUT)/%: %.c Makefile | $(OUT)
 
 # fulcrum-run sends requests to the node with the same code as libfulcrum.
 $(OUT)/fulcrum-run: ../self/conversation.c ../self/conversation.h ../self/output.h numpy_version.c numpy_version.h \
-		protection.c protection.h
+		pid_uses.c pid_uses.h protection.c protection.h
 
 # fulcrum-run and fulcrum-job are the two ends of a remote start.
 JOB := $(addprefix ../job/,channel.c part.c reader.c relay.c shared_files.c tls.c) $(wildcard ../job/*.h)

@@ -431,13 +431,13 @@ int main(int argc, char **argv)
 	struct options options = {.automatic = true};
 	int program = parse(argc, argv, &options);
 	enum outcome outcome;
-	const char *problem;
 
 	options.numpy = numpy_version(argv + program);
 	if (options.is_batch)
 		options.protect = protection_read_variables();
 	if (options.protect != NULL) {
 		is_optional = false; /* the job waits for a busy node, and gets all messages */
+		protection_check_program(argv + program);
 		protection_prepare();
 	}
 	outcome = register_with_node(&options);
@@ -460,8 +460,8 @@ int main(int argc, char **argv)
 			return outcome == REFUSED ? EXIT_REFUSED : EX_UNAVAILABLE;
 		print_error("running %s without Fulcrum; the program cannot be moved to another node", argv[program]);
 	}
-	if (options.protect != NULL && (problem = protection_await()) != NULL)
-		print_error("the job starts, but %s", problem);
+	if (options.protect != NULL)
+		protection_await();
 	is_optional = false; /* a program that cannot start always gets its message */
 	return execute(argv + program);
 }

@@ -2,14 +2,17 @@
 #include "protection.h"
 
 #include <err.h>
+#include <fcntl.h>
 #include <libgen.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../self/conversation.h"
+#include "pid_uses.h"
 
 enum { POLL_MILLIS = 10, TIMEOUT_MILLIS = 120000, ANSWER_TIMEOUT_MILLIS = 20000, MAX_TIME_BYTES = 32 };
 
@@ -88,35 +91,66 @@ void protection_cancel(void)
 	sigprocmask(SIG_SETMASK, &original_mask, NULL);
 }
 
-static const char *ask_for_cause(void)
+/* Returns a text in the node's answer about this job, or NULL. */
+static const char *ask(const char *verb, const char *key)
 {
-	static char buffer[1024];
+	static char buffer[8192];
 	struct conversation node;
 	const char *answer = NULL;
-	char question[128], *cause;
-	int length = snprintf(question, sizeof(question), "{\"verb\":\"job-state\",\"job\":\"%.64s\"}\n", getenv("FULCRUM_JOB") ?: "");
+	char question[128], *text;
+	int length = snprintf(question, sizeof(question), "{\"verb\":\"%s\",\"job\":\"%.64s\"}\n", verb, getenv("FULCRUM_JOB") ?: "");
 
 	if (conversation_open(&node, buffer, sizeof(buffer), ANSWER_TIMEOUT_MILLIS)) {
 		if (conversation_send(&node, question, (size_t)length))
 			answer = conversation_receive(&node);
 		conversation_close(&node);
 	}
-	cause = answer == NULL ? NULL : (char *)json_field(answer, "\"detail\"");
-	if (cause == NULL || *cause++ != '"')
-		return "it is unprotected: the node does not answer";
-	cause[json_quoted_length(cause)] = '\0';
-	return cause;
+	text = answer == NULL ? NULL : (char *)json_field(answer, key);
+	if (text == NULL || *text++ != '"' || *text == '"')
+		return NULL;
+	text[json_quoted_length(text)] = '\0';
+	return text;
+}
+
+/* A protected job has its standard error in a file, which its user may read only after days. */
+static void tell_user(const char *start, const char *text)
+{
+	int terminal = isatty(STDERR_FILENO) ? -1 : open("/dev/tty", O_WRONLY | O_NONBLOCK | O_CLOEXEC);
+	sigset_t stop, mask;
+
+	sigemptyset(&stop);
+	sigaddset(&stop, SIGTTOU);
+	sigprocmask(SIG_BLOCK, &stop, &mask);
+	dprintf(STDERR_FILENO, "fulcrum-run: %s%s\n", start, text);
+	if (terminal >= 0) {
+		dprintf(terminal, "fulcrum-run: %s%s\n", start, text);
+		close(terminal);
+	}
+	sigprocmask(SIG_SETMASK, &mask, NULL);
+}
+
+void protection_check_program(char *const *words)
+{
+	const char *use = pid_uses_find(words);
+
+	if (use != NULL)
+		tell_user("warning: a protected job sees only its own processes, and other programs know them by other pids; "
+			  "check its use of ", use);
 }
 
 /* This process hibernates here, and resumes with one more filter. */
-const char *protection_await(void)
+void protection_await(void)
 {
 	bool is_protected = false, has_failed = false;
+	const char *notice;
 
 	for (int millis = 0; !is_protected && !has_failed && millis < TIMEOUT_MILLIS; millis += POLL_MILLIS) {
 		has_failed = sigtimedwait(&failure, NULL, &(struct timespec){0, POLL_MILLIS * 1000000L}) == SIGURG;
 		is_protected = count_filters() > first_filters;
 	}
 	protection_cancel();
-	return is_protected ? NULL : ask_for_cause();
+	if (!is_protected)
+		tell_user("the job starts, but ", ask("job-state", "\"detail\"") ?: "it is unprotected: the node does not answer");
+	else if ((notice = ask("job-protection-notice", "\"notice\"")) != NULL)
+		tell_user("warning: the job is protected as if it had moved: ", notice);
 }

@@ -22,7 +22,10 @@ void protection_prepare(void);
 /* Takes protection_prepare back. */
 void protection_cancel(void);
 
-/* Waits until the job is protected, and returns NULL. Else returns why it is not. */
-const char *protection_await(void);
+/* Warns if a command is likely to notice that a protected job has pids of its own. */
+void protection_check_program(char *const *words);
+
+/* Waits until the job is protected. Otherwise, reports the cause on the standard error and on the terminal. */
+void protection_await(void);
 
 #endif

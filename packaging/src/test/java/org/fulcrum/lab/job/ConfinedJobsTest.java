@@ -195,4 +195,23 @@ class ConfinedJobsTest {
             assertEquals((hasRules ? "n1" : "n2") + "\nNoNewPrivs:\t1", job.text("out"));
         }
     }
+
+    /** As under mpirun, the terminal is not the controlling terminal of a session. */
+    @Test
+    void containerWithATerminalOfItsJobMovesTwiceAndHibernates() throws IOException {
+        String script = """
+    exec /usr/bin/python3 -c "import os, subprocess
+    master, slave = os.openpty()
+    subprocess.run(['bwrap', '--unshare-user', '--dev-bind', '/', '/', 'sh', '-c', '%s hostname'], stdout=slave)
+    print(os.read(master, 2).decode())"
+    """.formatted(ScriptJob.PAUSE);
+        try (ScriptJob job = new ScriptJob(lab, script)) {
+            job.moveTo("n2");
+            job.moveTo("n3");
+            job.order("hibernate").requireSuccess();
+            job.order("resume", "n2").requireSuccess();
+            assertEquals(0, job.finish().status(), () -> job.text("out"));
+            assertEquals("n2", job.text("out"));
+        }
+    }
 }

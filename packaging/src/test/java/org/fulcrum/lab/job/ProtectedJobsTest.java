@@ -128,7 +128,152 @@ class ProtectedJobsTest {
         try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "$JOB 2>err | cat", ScriptJob.PAUSE)) {
             assertTrue(job.text("err").contains("it is unprotected: it uses a terminal, pipe"), job.text("err"));
             assertTrue(row(job).get("checkpoint").isJsonNull());
+            assertContains(job.id(), lab.fulcrum("n3", "status").text());
             assertEquals(0, job.finish().status());
+        }
+    }
+
+    private static void assertContains(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    @SecondTier
+    @Test
+    void terminalShowsThatAJobIsUnprotectedAndHasOwnPids() throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "here --protect 1h",
+                "SHELL=/bin/sh script -qec \"$JOB >out 2>&1\" /dev/null",
+                ScriptJob.PAUSE + "pgrep init")) {
+            String terminal = job.finish().text();
+            assertContains("it is unprotected", terminal);
+            assertContains("its use of pgrep", terminal);
+        }
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void jobSharesItsOutputWithItsCaller(boolean restarts) throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "here --protect 1h",
+                "dash -c 'echo before; timeout 200 $JOB <job.sh; echo after' >out 2>&1",
+                "trap 'echo end' EXIT; " + SCRIPT)) {
+            step(job, 1);
+            job.order("checkpoint").requireSuccess();
+            step(job, 2);
+            if (restarts) {
+                signal(job, "KILL", "fulcrum-keeper");
+                awaitProtected(job, 3);
+            }
+            job.finish().requireSuccess();
+            assertEquals("before\n1\n2\nend\nafter", job.text("out"));
+        }
+    }
+
+    @SecondTier
+    @Test
+    void jobSharesFilesLocksAndQueuesWithItsFirstHome() throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "here --protect 1h",
+                "exec $JOB >out 2>&1",
+                "echo own >/dev/shm/own; " + ScriptJob.PAUSE
+                        + "cat /tmp/staged; flock -n /tmp/staged true || echo locked; ipcs -q | grep -c root; rm /dev/shm/own")) {
+            awaitProtected(job, 2);
+            lab.exec(
+                            "n1",
+                            "sh",
+                            "-ec",
+                            "cp /dev/shm/own /tmp/staged; ipcmk -Q; fulcrum checkpoint $0; exec 5</tmp/staged; flock 5; touch $1; fulcrum wait $0; ipcrm --all=msg",
+                            job.id(),
+                            job.file("go").toString())
+                    .requireSuccess();
+            assertEquals("own\nlocked\n1", job.text("out"));
+        }
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void scratchFilesLeaveTheFirstHomeAndReturn(boolean restarts) throws IOException {
+        String file = "/tmp/returning-" + restarts;
+        try (ScriptJob job = start("", "echo a >" + file + "; trap 'echo b >>" + file + "' EXIT; " + SCRIPT)) {
+            if (restarts) {
+                signal(job, "KILL", "fulcrum-keeper");
+            } else {
+                job.moveTo("n2");
+            }
+            awaitProtected(job, 3);
+            assertRanOnce(job);
+            assertEquals(
+                    "a\nb\n", lab.exec("n1", "sh", "-c", "cat $0*; rm $0", file).text());
+        }
+    }
+
+    @SecondTier
+    @Test
+    void restartNamesTheStagedFileThatItsCheckpointLacks() throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "here --protect 1h",
+                "echo >/tmp/forgotten; sleep 3; $JOB >out 2>&1; rm /tmp/forgotten",
+                ScriptJob.PAUSE)) {
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            Waits.until(
+                    "the restart has a warning",
+                    ScriptJob.TIMEOUT,
+                    () -> lab.json("n3", "events").toString().matches(".*at a restart, [^\"]*/tmp/forgotten.*"));
+            assertEquals(0, job.finish().status());
+        }
+    }
+
+    @SecondTier
+    @Test
+    void jobThatStartsWithAFullDirectoryIsProtectedWhenRoomReturns() throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, "n1");
+        lab.exec("n1", "mount", "-t", "tmpfs", "-o", "size=4k", "full", store.toString())
+                .requireSuccess();
+        try (ScriptJob job =
+                new ScriptJob(lab, "here --protect 5s", "exec $JOB >out 2>err", "exec 5>$(mktemp); " + SCRIPT)) {
+            try {
+                step(job, 1);
+                runtime.kill();
+                runtime.restartAfterEnd(SharedLab.NODES);
+                String status = lab.fulcrum("n1", "status").text();
+                assertContains("is full", status);
+                assertContains(job.id(), status);
+                assertContains(
+                        "is full",
+                        lab.exec(
+                                        "n1",
+                                        "fulcrum",
+                                        "doctor",
+                                        "--config",
+                                        runtime.configFile().toString())
+                                .text());
+            } finally {
+                lab.exec("n1", "umount", "--lazy", store.toString()).requireSuccess();
+            }
+            awaitProtected(job, 2);
+            step(job, 2);
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @Test
+    void checkpointSucceedsWhileItsWitnessLacksTheJobsFiles() throws IOException {
+        try (ScriptJob job = start()) {
+            String directory = job.file("").toString();
+            lab.exec("n2", "mount", "-t", "tmpfs", "lost", directory).requireSuccess();
+            job.order("checkpoint").requireSuccess();
+            lab.exec("n2", "umount", directory).requireSuccess();
+            assertRanOnce(job);
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -116,6 +117,119 @@ class StoredJobsTest {
             assertEquals(143, job.order("wait").status());
             assertEquals("143\n", job.callerResult().text());
             assertEquals(List.of(), directoriesOf(job));
+        }
+    }
+
+    @Test
+    void emptyMountPointDoesNotMeanThatAJobIsGone() throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, SCRIPT)) {
+            job.order("hibernate").requireSuccess();
+            lab.exec("n2", "mount", "-t", "tmpfs", "empty", store.toString()).requireSuccess();
+            Lab.CommandResult result = job.order("resume", "n2");
+            lab.exec("n2", "umount", "--lazy", store.toString()).requireSuccess();
+
+            assertRefused("not mounted", result);
+            job.order("resume", "n2").requireSuccess();
+            assertEndsOnlyOn("n2", job);
+        }
+    }
+
+    @Test
+    void jobResumesAlthoughItsHomeHasNotFoundTheNameOfItsUser() throws IOException {
+        Path users = Files.write(
+                lab.stateDirectory().resolve("passwd"),
+                Files.readAllLines(Path.of("/etc/passwd")).stream()
+                        .filter(line -> !line.startsWith("man:"))
+                        .toList());
+        lab.exec("n1", "mount", "--bind", users.toString(), "/etc/passwd").requireSuccess();
+        Process caller = lab.startCommand(
+                "n1",
+                "setpriv",
+                "--reuid=6",
+                "--regid=6",
+                "--clear-groups",
+                "env",
+                "-C",
+                "/",
+                "fulcrum",
+                "run",
+                "--",
+                "sh",
+                "-c",
+                "echo $FULCRUM_JOB; exec sleep 300 </dev/null >/dev/null 2>&1");
+        String id = Objects.requireNonNull(caller.inputReader().readLine());
+        lab.fulcrum("n3", "hibernate", id).requireSuccess();
+        lab.exec("n1", "umount", "--lazy", "/etc/passwd").requireSuccess();
+        assertTrue(lab.json("n3", "jobs", id).toString().contains("uid:6"));
+
+        lab.fulcrum("n3", "resume", id, "n2").requireSuccess();
+
+        lab.fulcrum("n3", "kill", id).requireSuccess();
+    }
+
+    @Test
+    void secondReturnOfScratchFilesOutlivesTheRuntimeOfTheFirstHome() throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "(until [ -e late ]; do sleep 0.1; done; echo b >>/tmp/late) & " + ScriptJob.PAUSE
+                        + "echo a >/tmp/late")) {
+            job.moveTo("n2");
+            job.finish().requireSuccess();
+            NodeRuntime runtime = new NodeRuntime(lab, "n1");
+            runtime.kill();
+            runtime.restartAfterEnd(SharedLab.NODES);
+
+            Files.createFile(job.file("late"));
+
+            Waits.until(
+                    "the later line returns",
+                    ScriptJob.TIMEOUT,
+                    () -> lab.exec("n1", "cat", "/tmp/late").text().equals("a\nb\n"));
+        }
+    }
+
+    /** The job maps both caches, and then loses the right to open that of nscd. */
+    @Test
+    void cachesOfNameServicesTravelAsCopies() throws IOException {
+        Process daemon = lab.startCommand(
+                "n1",
+                "sh",
+                "-ec",
+                "mount -t tmpfs caches /var/cache; cd /var/cache; mkdir nscd; printf %032d 0 | tee users >nscd/passwd; chown 990 users; exec 5<>users 6<>nscd/passwd; echo; cat; umount -l /var/cache");
+        assertEquals("", daemon.inputReader().readLine());
+        String script = """
+    exec /usr/bin/python3 -c "import ctypes, os
+    mmap = ctypes.CDLL(None).mmap; mmap.restype = ctypes.c_void_p
+    caches = [mmap(None, 32, 1, 1, os.open('/var/cache/' + name, 0), None) for name in ('users', 'nscd/passwd')]
+    os.close(4); os.system('%s')
+    print(*(ctypes.string_at(cache, 32).count(0) for cache in caches))"
+    """.formatted(ScriptJob.PAUSE);
+        try (ScriptJob job = new ScriptJob(lab, script)) {
+            lab.exec("n1", "chmod", "600", "/var/cache/nscd/passwd").requireSuccess();
+            job.moveTo("n2");
+            job.order("hibernate").requireSuccess();
+            job.order("resume", "n3").requireSuccess();
+
+            job.finish().requireSuccess();
+            assertEquals("0 12", job.text("out"));
+        } finally {
+            daemon.getOutputStream().close();
+        }
+    }
+
+    /** In one of the two connections, the server's end closes first, and so waits on the listener's port. */
+    @Test
+    void jobGetsItsPortBackOnTheNodeThatItHasJustLeft() throws IOException {
+        String script = """
+    /usr/bin/python3 -c "import os, socket
+    server = socket.socket(); server.bind(('127.0.0.1', 0)); server.listen()
+    ends = [(socket.create_connection(server.getsockname()), server.accept()) for _ in range(2)]
+    os.dup(ends[0][0].fileno()); os.system('%s')" && hostname >ends; exit 5
+    """.formatted(ScriptJob.PAUSE);
+        try (ScriptJob job = new ScriptJob(lab, script)) {
+            job.order("hibernate").requireSuccess();
+            job.order("resume", "n1").requireSuccess();
+            assertEndsOnlyOn("n1", job);
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,5 +48,37 @@ class PartsTest {
             assertEquals("n2\nn2", job.text("second"));
         }
         PartsJob.assertNothingIsLeft(lab, SharedLab.NODES);
+    }
+
+    @SecondTier
+    @Test
+    void nodeWithAClosedUdpPortGetsNoPart() throws IOException {
+        String rule = " ipproto udp dport 489 blackhole";
+        lab.exec("n3", "sh", "-c", "ip rule add" + rule).requireSuccess();
+        try (PartsJob job = new PartsJob(lab, "n3", "--nodes n1,n2", PartsJob.STREAM)) {
+            job.awaitFile("ready");
+            for (Lab.CommandResult refused : List.of(
+                    job.migrate("n2", "n3"),
+                    lab.exec(
+                            "n1",
+                            "setpriv",
+                            "--reuid=nobody",
+                            "--regid=nogroup",
+                            "--clear-groups",
+                            "env",
+                            "-C",
+                            "/",
+                            "fulcrum",
+                            "run",
+                            "--nodes",
+                            "n1,n3",
+                            "--",
+                            "true"))) {
+                assertTrue(refused.status() != 0 && refused.errors().contains("open UDP port 489"), refused.errors());
+            }
+            job.assertStreamIsWhole();
+        } finally {
+            lab.exec("n3", "sh", "-c", "ip rule del" + rule).requireSuccess();
+        }
     }
 }

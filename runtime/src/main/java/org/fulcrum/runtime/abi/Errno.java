@@ -153,6 +153,9 @@ public final class Errno {
     /** The two paths are on different file systems. */
     public static final int EXDEV = 18;
 
+    /** Too many symbolic links, or a link where O_NOFOLLOW forbids one. */
+    public static final int ELOOP = 40;
+
     /** No space is left. */
     public static final int ENOSPC = 28;
 }

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.abi;
 /** Flags and limits for opening and creating files (open(2), openat2(2), access(2), memfd_create(2), eventfd(2)). */
 public final class OpenFlags {
     public static final int AT_FDCWD = -100;
+    public static final int AT_REMOVEDIR = 0x200;
     public static final int AT_EACCESS_EMPTY_PATH = 0x200 | 0x1000;
 
     public static final int EFD_NONBLOCK = 0x800;

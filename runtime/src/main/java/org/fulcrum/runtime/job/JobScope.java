@@ -20,6 +20,7 @@ import org.fulcrum.runtime.platform.Vma;
  * @param link the job network of a part
  * @param ownsMailbox tests whether a mapping of a process is its own mailbox
  * @param standIns searches for the {@link JobParticipant#standIns}
+ * @param staysOnNode whether the job continues on this node, and needs its image only after a crash
  * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
  */
 public record JobScope(
@@ -34,6 +35,7 @@ public record JobScope(
         Optional<PartLink> link,
         BiPredicate<Integer, Vma> ownsMailbox,
         Supplier<Set<Integer>> standIns,
+        boolean staysOnNode,
         boolean isFrozen) {
     /** Returns whether a path is in a scratch directory. */
     public boolean isScratch(String path) {

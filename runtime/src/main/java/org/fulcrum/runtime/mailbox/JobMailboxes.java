@@ -1,10 +1,9 @@
 package org.fulcrum.runtime.mailbox;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Optional;
+import java.util.List;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -58,12 +57,10 @@ public record JobMailboxes(Mailboxes mailboxes, JobUser user) {
             throw new IOException("the job expects its mailboxes in " + FileCalls.parent(path)
                     + "; give run.directory the same value on all nodes");
         }
+        // The file comes first, because a dead owner without a hidden mailbox counts as ended.
+        Path file = mailboxes.replaceHidden(address, user.uid(), user.gid());
         mailboxes.owners().add(keyOf(owner.pid()), user.uid(), address);
-        Optional<Path> leftOver = mailboxes.hiddenFile(keyOf(owner.pid()), user.uid());
-        if (leftOver.isPresent()) {
-            Files.deleteIfExists(leftOver.get());
-        }
-        return mailboxes.createHidden(address, 1, user.uid(), user.gid());
+        return file;
     }
 
     /** Opens the mailboxes of the new copy. The job may also create its first mailbox here. */
@@ -80,5 +77,19 @@ public record JobMailboxes(Mailboxes mailboxes, JobUser user) {
             mailboxes.owners().depart(process, newHome);
             mailboxes.removeMailboxes(keyOf(process.pid()), user.uid());
         }
+    }
+
+    /** Returns the addresses of the old copy, for {@link #restoreForwarding}. */
+    public List<String> addressesOf(Collection<ProcessId> processes) {
+        return processes.stream()
+                .map(process -> mailboxes.owners().addressOfOwner(process).fileName())
+                .toList();
+    }
+
+    /** Repeats the forwarding of an earlier runtime. Otherwise, this node would report the owners as ended. */
+    public void restoreForwarding(List<String> addresses, String newHome) {
+        addresses.stream()
+                .flatMap(name -> Address.parse(name).stream())
+                .forEach(address -> mailboxes.owners().depart(address, newHome));
     }
 }

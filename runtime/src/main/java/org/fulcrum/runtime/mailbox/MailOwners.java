@@ -178,12 +178,20 @@ public final class MailOwners {
 
     /** Stores that a process of this node has left with its job. The new home is empty if the process has ended. */
     synchronized void depart(ProcessId process, String newHome) {
-        ProcessKey key = keyOf(process.pid());
-        departures.putIfAbsent(
-                byKey.getOrDefault(key, new Address(node, process.pid(), Math.max(0, process.startTicks()))), newHome);
+        depart(addressOfOwner(process), newHome);
+    }
+
+    synchronized void depart(Address address, String newHome) {
+        departures.putIfAbsent(address, newHome);
         if (departures.size() > MAX_DEPARTURES) {
             departures.pollFirstEntry();
         }
+    }
+
+    /** Returns the address that a process of this node has, or would have with a mailbox. */
+    Address addressOfOwner(ProcessId process) {
+        return byKey.getOrDefault(
+                keyOf(process.pid()), new Address(node, process.pid(), Math.max(0, process.startTicks())));
     }
 
     /** Returns the stored owners that no longer exist. */

@@ -304,6 +304,12 @@ public final class Mailboxes {
         return file;
     }
 
+    /** Creates an empty hidden mailbox, also if a failed move has left one. */
+    Path replaceHidden(Address owner, int uid, int gid) throws IOException {
+        Files.deleteIfExists(userDirectory(uid, gid).resolve(HIDDEN_PREFIX + owner.fileName()));
+        return createHidden(owner, 1, uid, gid);
+    }
+
     /** Opens the mailbox of a process that has arrived on this node, so that senders find the mailbox. */
     public void showMailbox(ProcessKey key, int uid) {
         show(hiddenFile(key, uid).stream().toList());

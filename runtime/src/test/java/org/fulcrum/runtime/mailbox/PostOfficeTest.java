@@ -228,4 +228,17 @@ class PostOfficeTest {
 
         assertEquals(MailboxLocation.Code.UNKNOWN, search.find().code());
     }
+
+    /** The sender has never learned of the move, and the runtime of the new home c has left the site. */
+    @Test
+    void laterRuntimeOfTheFirstHomeDoesNotReportAMovedOwnerAsEnded() {
+        Address moved = new Address("b", 20, 2);
+        JobMailboxes job = new JobMailboxes(node("b").mailboxes, new JobUser(USER, USER, List.of()));
+
+        job.restoreForwarding(job.addressesOf(List.of(new ProcessId(moved.pid(), moved.start()))), "c");
+
+        assertEquals(
+                MailboxLocation.Code.UNKNOWN,
+                node("a").search(SENDER, moved).find().code());
+    }
 }

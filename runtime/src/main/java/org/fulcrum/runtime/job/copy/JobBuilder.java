@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.job.copy;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.postal.codec.FrameReader;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
@@ -28,6 +32,7 @@ import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.job.image.PackedPages;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.memory.Adoption;
@@ -57,8 +62,19 @@ public final class JobBuilder implements AutoCloseable {
      * @param scratchDirectories the directories of which a job may get private versions
      * @param name unique on this node; becomes a part of the names of these versions
      * @param copy receives the states with which the processes resume
+     * @param keptFiles only for a job that is rebuilt {@link InPlace}: its {@link KeptFiles}
      */
-    public record Place(Agent root, FileHashes hashes, List<String> scratchDirectories, String name, FrozenCopy copy) {}
+    public record Place(
+            Agent root,
+            FileHashes hashes,
+            List<String> scratchDirectories,
+            String name,
+            FrozenCopy copy,
+            Optional<Map<Integer, Integer>> keptFiles) {
+        boolean isInPlace() {
+            return keptFiles.isPresent();
+        }
+    }
 
     /** Provides the parts of a job that its image lacks. */
     public interface StagingSource {
@@ -120,13 +136,18 @@ public final class JobBuilder implements AutoCloseable {
         memories.putAll(staging.memories());
         if (early == null) {
             early = new EarlyProcesses(
-                    place.root, EarlyFamily.NONE, image.time().clocks(), observer::confine);
+                    place.root, EarlyFamily.NONE, image.time().clocks(), keeper -> {
+                        if (place.isInPlace()) {
+                            shareSystemV(keeper);
+                        }
+                        observer.confine(keeper);
+                    });
         }
         NewFamily processes = new NewFamily(early, memories, image, user);
         family = processes;
         ProcessId keeper = ProcessId.of(processes.agent(FamilyPlan.KEEPER).localPid());
         observer.keeperCreated(keeper);
-        processes.mount(place.name);
+        processes.mount(place.name, place.isInPlace() ? List.of() : image.scratchDirectories());
         Map<Integer, JobImage.Fork> forks =
                 image.forks().stream().collect(Collectors.toMap(JobImage.Fork::pid, fork -> fork));
         processes.createProcesses((pid, agent) -> {
@@ -135,7 +156,7 @@ public final class JobBuilder implements AutoCloseable {
             }
         });
         ProcessId first = ProcessId.of(processes.agent(image.firstPid()).localPid());
-        try (NewFiles files = new NewFiles(processes, image, place.hashes, observer)) {
+        try (NewFiles files = new NewFiles(processes, image, place, observer)) {
             files.create(reader, staging, job.startedMillis());
             processes.completeSessions();
             for (Relay relay : image.relays()) {
@@ -146,6 +167,16 @@ public final class JobBuilder implements AutoCloseable {
             files.seal();
             participant.afterBuild(keeper.pid());
             return new Built(keeper, first, locks, bodyOffers);
+        }
+    }
+
+    private void shareSystemV(Agent keeper) {
+        String action = "giving the job the node's System V objects";
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int namespace = keeper.give(
+                    pool.add(place.root.take(place.root.require(action, Nr.OPEN, "/proc/self/ns/ipc", O_RDONLY))));
+            keeper.require(action, Nr.SETNS, namespace, CLONE_NEWIPC);
+            keeper.call(Nr.CLOSE, namespace);
         }
     }
 

@@ -42,6 +42,7 @@ import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberSettingsCalls;
 import org.fulcrum.runtime.job.family.NewSessions;
 import org.fulcrum.runtime.job.family.NextPids;
+import org.fulcrum.runtime.job.holding.TerminalEnd;
 import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.job.scratch.ScratchListing;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -94,11 +95,17 @@ public final class NewFamily implements AutoCloseable {
         return scratchDirectory + "/" + ScratchListing.PRIVATE_PREFIX + moveId + "/files";
     }
 
-    /** Mounts the job's own /proc and scratch directories. Later mounts of the node also appear in the job. */
-    public void mount(String moveId) {
+    /**
+     * Mounts the job's own /proc, /dev/pts and scratch directories, before a container copies the mounts. Later mounts
+     * of the node also appear in the job.
+     */
+    public void mount(String moveId, List<String> privateDirectories) {
         keeper.require("separating the job's mounts", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
         keeper.require("mounting /proc", Nr.MOUNT, "proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC);
-        for (String directory : image.scratchDirectories()) {
+        if (image.openFiles().stream().anyMatch(file -> file.content() instanceof TerminalEnd)) {
+            sessions.mountTerminals();
+        }
+        for (String directory : privateDirectories) {
             String files = privateDirectory(directory, moveId);
             String action = "giving the job its own " + directory;
             keeper.require(action, Nr.MKDIR, FileCalls.parent(files), 0700);

@@ -39,6 +39,7 @@ import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.job.ipc.IpcObject;
 import org.fulcrum.runtime.job.ipc.Segment;
+import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.job.scratch.ScratchWriter;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -46,7 +47,6 @@ import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.BodyFiles;
-import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -61,7 +61,7 @@ public final class NewFiles implements AutoCloseable {
 
     private final UserAgent agent;
     private final JobImage image;
-    private final FileHashes hashes;
+    private final JobBuilder.Place place;
     private final JobBuilder.Observer observer;
     private final DescriptorPool pool = new DescriptorPool();
     private final NewFamily family;
@@ -75,11 +75,11 @@ public final class NewFiles implements AutoCloseable {
     /** The indexes of the preserved files that differ from the files of this node. */
     private final Set<Integer> replaced = new HashSet<>();
 
-    NewFiles(NewFamily family, JobImage image, FileHashes hashes, JobBuilder.Observer observer) {
+    NewFiles(NewFamily family, JobImage image, JobBuilder.Place place, JobBuilder.Observer observer) {
         this.observer = observer;
         this.family = family;
         this.image = image;
-        this.hashes = hashes;
+        this.place = place;
         agent = family.startUserAgent(0);
         holdings = new HoldingBuilder(
                 family.agent(FamilyPlan.KEEPER),
@@ -89,11 +89,17 @@ public final class NewFiles implements AutoCloseable {
                 new HoldingBuilder.PresentFiles(image.files(), files, image.scratchDirectories(), image.scratch()));
     }
 
-    /** Creates everything. */
+    /** Creates everything. A job that is rebuilt {@link InPlace} finds its scratch files and System V objects. */
     void create(ImageReader reader, Staging staged, long startedMillis) throws IOException {
         StaleCaches.drop(agent, image, startedMillis);
         ScratchWriter scratch = new ScratchWriter(agent);
-        scratch.createAll(image.scratch(), staged.scratch(), (path, fd) -> reader.readFile(Entries.scratch(path), fd));
+        List<ScratchEntry> created = place.isInPlace() ? List.of() : image.scratch();
+        for (ScratchEntry entry : image.scratch()) {
+            if (place.isInPlace() && entry.hasContent()) {
+                skip(reader, Entries.scratch(entry.path()));
+            }
+        }
+        scratch.createAll(created, staged.scratch(), (path, fd) -> reader.readFile(Entries.scratch(path), fd));
         for (JobFile file : image.files()) {
             Integer complete = staged.files().get(files.size());
             files.add(pool.add(complete == null ? find(file, reader) : adopt(file, complete)));
@@ -102,12 +108,14 @@ public final class NewFiles implements AutoCloseable {
             enter(container, reader);
         }
         for (IpcObject object : image.systemV()) {
-            object.create(family.agent(FamilyPlan.KEEPER), agent);
-            if (object instanceof Segment segment) {
-                read(reader, Entries.segment(segment.id()), pool.add(segment.open(agent, true)));
+            if (!place.isInPlace()) {
+                create(object, reader);
+            } else if (object instanceof Segment segment) {
+                skip(reader, Entries.segment(segment.id()));
             }
         }
         openFiles.addAll(holdings.createAll(image.openFiles()));
+        place.keptFiles().ifPresent(kept -> kept.forEach(openFiles::set));
         image.members().stream()
                 .flatMap(member -> member.files().mapped().stream())
                 .distinct()
@@ -117,7 +125,18 @@ public final class NewFiles implements AutoCloseable {
                         mappedFiles.add(mapped.name(true), holdings.openCopy(mapped.file(), O_RDWR));
                     }
                 });
-        scratch.finishAll(image.scratch());
+        scratch.finishAll(created);
+    }
+
+    private void create(IpcObject object, ImageReader reader) throws IOException {
+        object.create(family.agent(FamilyPlan.KEEPER), agent);
+        if (object instanceof Segment segment) {
+            read(reader, Entries.segment(segment.id()), pool.add(segment.open(agent, true)));
+        }
+    }
+
+    private static void skip(ImageReader reader, String entry) throws IOException {
+        long unusedSize = reader.readContent(entry, (_, _, _) -> {});
     }
 
     /** Opens files through the mounts of their container. Otherwise, a directory would lead out of the container. */
@@ -157,7 +176,7 @@ public final class NewFiles implements AutoCloseable {
             case JobFile.Shared shared -> agent.open(shared.path(), O_PATH);
             case JobFile.Equal equal -> {
                 int fd = agent.open(equal.identity().path(), O_PATH);
-                if (hashes.compare(equal.identity(), "/proc/self/fd/" + fd) != FileIdentity.Match.SAME) {
+                if (place.hashes().compare(equal.identity(), "/proc/self/fd/" + fd) != FileIdentity.Match.SAME) {
                     Descriptors.close(fd);
                     throw new IOException(equal.identity().path() + " has changed during the move");
                 }
@@ -281,7 +300,9 @@ public final class NewFiles implements AutoCloseable {
 
     /** Must follow the last process, because seals and permissions can forbid new mappings. */
     public void seal() {
-        image.systemV().forEach(object -> object.finish(agent));
+        if (!place.isInPlace()) {
+            image.systemV().forEach(object -> object.finish(agent));
+        }
         for (int i = 0; i < files.size(); i++) {
             if (image.files().get(i) instanceof JobFile.Memory memory && memory.seals() > 0) {
                 Kernel.call(Nr.FCNTL, pool.add(agent.tryReopen(files.get(i), O_RDWR)), F_ADD_SEALS, memory.seals());

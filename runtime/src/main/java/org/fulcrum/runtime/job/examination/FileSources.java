@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobScope;
+import org.fulcrum.runtime.job.NameCaches;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.Unmovable;
@@ -47,6 +48,7 @@ final class FileSources {
     private static final long HASH_POLL_NANOS = 200_000_000;
     private static final String MEMFD = "/memfd:";
     private static final int MAX_NAME_CHARS = 249;
+    private static final int FIRST_PERSONAL_UID = 1_000;
 
     /** A stored job takes along the programs and libraries up to this size, even if they are on shared storage. */
     private static final long MAX_PRESERVED_BYTES = 64L << 20;
@@ -191,8 +193,14 @@ final class FileSources {
         if (hasPath && sharing.of(file.path(), file.status()) != Sharing.Level.NONE) {
             return shared(file, inventory);
         }
-        if (file.has(Use.OUTSIDER)
-                && (file.has(Use.WRITTEN) || !hasPath || file.status().uid() != 0)) {
+        if (file.has(Use.OUTSIDER) && scratchPath.isPresent() && target.staysOnNode()) {
+            inventory
+                    .findings()
+                    .warn(
+                            Obstacle.OUTSIDER,
+                            0,
+                            "the job gets a copy of " + file.path() + ", which a process outside the job uses too");
+        } else if (file.has(Use.OUTSIDER) && (file.has(Use.WRITTEN) || !hasPath || !isOfService(file))) {
             throw new Unmovable(Obstacle.OUTSIDER, "is a local file that a process outside the job uses too");
         }
         if (scratchPath.isPresent()) {
@@ -202,7 +210,11 @@ final class FileSources {
             return new JobFile.Local(file.path()); // a directory of the system
         }
         requireCopyable(file);
-        if (hasPath && same.isEmpty() && file.has(Use.OPEN) && !isProvided.test(file.path())) {
+        if (hasPath
+                && same.isEmpty()
+                && file.has(Use.OPEN)
+                && !isProvided.test(file.path())
+                && !NameCaches.isOfSssd(file.path())) {
             inventory
                     .findings()
                     .warn(
@@ -212,6 +224,19 @@ final class FileSources {
                                     + "; the open file is copied, but the job may fail to open it again");
         }
         return same.orElseGet(() -> copyOf(file, inventory.scope(), scratch));
+    }
+
+    /**
+     * The new home has its own instance of a system service. A service that does not run as root counts only with a
+     * cache that the job maps.
+     */
+    private boolean isOfService(UsedFile file) {
+        int owner = file.status().uid();
+        return owner == 0
+                || NameCaches.isOfSssd(file.path())
+                || file.has(Use.MAPPED)
+                        && !agent.owns(file.status())
+                        && Integer.compareUnsigned(owner, FIRST_PERSONAL_UID) < 0;
     }
 
     /** Returns a source with which the job keeps the path of a file that it only reads. */

@@ -28,6 +28,11 @@ public interface FileTarget {
         return false;
     }
 
+    /** Returns whether the job continues on this node, and needs the image only after a crash. */
+    default boolean staysOnNode() {
+        return false;
+    }
+
     /** Returns a destination that is not chosen yet. It shares all files, except the usual scratch directories. */
     static FileTarget unknown(List<String> scratchDirectories) {
         return _ -> Sharing.by(path -> path.equals("/var/tmp") || !scratchDirectories.contains(path));

@@ -40,8 +40,10 @@ public final class JobExaminer implements AutoCloseable {
     private final boolean nohup;
     private final FileTarget target;
 
-    /** A process whose mounts give the job scratch directories of its own; 0 if the job has those of the node. */
+    /** A process with the job's mounts; 0 if the job has those of the node. */
     private final int ownMountsPid;
+
+    private final boolean hasOwnDirectories;
 
     private final Agent root;
     private final UserAgent agent;
@@ -52,6 +54,8 @@ public final class JobExaminer implements AutoCloseable {
      * What the job's node knows.
      *
      * @param neighbours returns the other jobs of the user, with their scratch files
+     * @param isFirstHome whether the job still has the scratch directories and System V objects with which it has
+     *     started
      */
     public record Node(
             Agent.Programs programs,
@@ -60,7 +64,8 @@ public final class JobExaminer implements AutoCloseable {
             Supplier<List<ScratchClaims.Claimant>> neighbours,
             Supplier<JobRelays> relays,
             Optional<Mailboxes> mailboxes,
-            Optional<PartLink> link) {}
+            Optional<PartLink> link,
+            boolean isFirstHome) {}
 
     /** Starts the agents. With {@code nohup}, the job loses the streams of its caller. */
     public JobExaminer(Node node, Job job, JobParticipant participant, boolean nohup, FileTarget target)
@@ -77,6 +82,7 @@ public final class JobExaminer implements AutoCloseable {
         ownMountsPid = job.keeperPid() != 0
                 ? job.keeperPid()
                 : participant.mountModel().orElse(0);
+        hasOwnDirectories = !node.isFirstHome() || participant.mountModel().isPresent();
         root = Agent.start(node.programs());
         try {
             agent = new UserAgent(
@@ -89,7 +95,7 @@ public final class JobExaminer implements AutoCloseable {
         }
         sources = new FileSources(agent, node.hashes(), target, participant::provides);
         scratch =
-                new JobScratch(job, ownMountsPid != 0, agent, node.neighbours(), participant.directoriesOfOtherJobs());
+                new JobScratch(job, hasOwnDirectories, agent, node.neighbours(), participant.directoriesOfOtherJobs());
     }
 
     private Optional<Integer> caretakerPid() {
@@ -128,6 +134,7 @@ public final class JobExaminer implements AutoCloseable {
                         .filter(all -> new JobMailboxes(all, agent.user()).isOwn(pid, mapping))
                         .isPresent(),
                 participant::standIns,
+                target.staysOnNode(),
                 isFrozen);
         JobInventory inventory = JobInventory.of(members, scope, relays, root);
         List<ContainerFiles> containers = new ArrayList<>();
@@ -140,10 +147,10 @@ public final class JobExaminer implements AutoCloseable {
             if (!participant.keepsLimits()) {
                 NodeTies.checkControlGroups(root, members, inventory.findings());
             }
-            long sinceMillis = job.keeperPid() == 0 ? job.startedMillis() - START_TOLERANCE_MILLIS : 0;
+            long sinceMillis = node.isFirstHome() ? job.startedMillis() - START_TOLERANCE_MILLIS : 0;
             SystemVObjects systemV =
                     new SystemVObjects(agent, members, inventory.attachments(), sinceMillis, inventory.findings());
-            ScratchListing listing = scratch.list(inventory, ownMountsPid == 0 ? sinceMillis : 0);
+            ScratchListing listing = scratch.list(inventory, hasOwnDirectories ? 0 : sinceMillis);
             sources.avoidWatched(inventory);
             sources.checkTemporaryDirectories(members, inventory);
             sources.compare(inventory, waitsForHashes);
@@ -153,6 +160,9 @@ public final class JobExaminer implements AutoCloseable {
                             : sources.sourceOf(file, inventory, listing))
                     .toList();
             new CopyChecks(agent, inventory, files).check(listing.entries());
+            if (target.staysOnNode() && job.keeperPid() == 0) {
+                InPlaceChecks.check(inventory);
+            }
             if (!isFrozen) {
                 target.roomIn(scope.scratchDirectories())
                         .ifPresent(rooms -> JobScratch.checkRoom(rooms, inventory, listing.entries(), files));

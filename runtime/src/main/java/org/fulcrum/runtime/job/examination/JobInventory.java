@@ -283,6 +283,11 @@ public final class JobInventory implements AutoCloseable {
         return openFiles;
     }
 
+    /** Returns the runtime's descriptor for one of the {@link #openFiles}. */
+    public int descriptorOf(int openFile) {
+        return descriptions.get(openFile).fd();
+    }
+
     /** Returns the mappings of System V segments. */
     List<Vma> attachments() {
         return attachments;

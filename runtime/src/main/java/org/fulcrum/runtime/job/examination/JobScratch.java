@@ -138,15 +138,22 @@ final class JobScratch {
             } else if (all.mayBeShared(path, modifiedMillis) && !isCommonPlace(path, inventory)) {
                 sharer = all.sharerOfDirectory(path, agent.list(path, 2), modifiedMillis);
             }
-            sharer.filter(_ -> agent.owns(path))
-                    .ifPresent(
-                            other -> inventory
-                                    .findings()
-                                    .block(
-                                            Obstacle.OUTSIDER,
-                                            0,
-                                            "job " + other.id() + " uses " + path
-                                                    + " too, and would not see the changes to a copy; wait until one of the jobs has ended, or keep it on shared storage"));
+            sharer.filter(_ -> agent.owns(path)).ifPresent(other -> reportSharer(other, path, inventory));
+        }
+    }
+
+    /** A checkpoint separates the two jobs only after a crash. */
+    private static void reportSharer(ScratchClaims.Claimant other, String path, JobInventory inventory) {
+        String text = "job " + other.id() + " uses " + path + " too, and would not see the changes to a copy; ";
+        if (inventory.scope().staysOnNode()) {
+            inventory.findings().warn(Obstacle.OUTSIDER, 0, text + "keep it on shared storage");
+        } else {
+            inventory
+                    .findings()
+                    .block(
+                            Obstacle.OUTSIDER,
+                            0,
+                            text + "wait until one of the jobs has ended, or keep it on shared storage");
         }
     }
 

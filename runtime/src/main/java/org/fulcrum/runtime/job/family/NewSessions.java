@@ -42,6 +42,7 @@ public final class NewSessions implements AutoCloseable {
     private final DescriptorPool pool = new DescriptorPool();
     private final Map<Integer, Integer> mastersByDevice = new HashMap<>();
     private final Map<Integer, Integer> terminalsBySession = new HashMap<>();
+    private boolean hasOwnTerminals;
 
     /** The keeper must have a mount namespace of its own. */
     NewSessions(Agent keeper) {
@@ -66,9 +67,7 @@ public final class NewSessions implements AutoCloseable {
      * number, so all lower ones exist until this object is closed.
      */
     public int master(int device) {
-        if (mastersByDevice.isEmpty()) {
-            mountTerminals();
-        }
+        mountTerminals();
         while (!mastersByDevice.containsKey(device)) {
             int fd = pool.add(keeper.take(keeper.require(ACTION, Nr.OPEN, MULTIPLEXER, O_RDWR | O_NOCTTY)));
             RUNTIME.require(ACTION, Nr.IOCTL, fd, TIOCSPTLCK, ints(0));
@@ -77,8 +76,15 @@ public final class NewSessions implements AutoCloseable {
         return mastersByDevice.get(device);
     }
 
-    /** Programs remember the names of their terminals. In its own /dev/pts, a job finds all these names free. */
-    private void mountTerminals() {
+    /**
+     * Programs remember the names of their terminals. In its own /dev/pts, a job finds all these names free. The call
+     * may be repeated.
+     */
+    public void mountTerminals() {
+        if (hasOwnTerminals) {
+            return;
+        }
+        hasOwnTerminals = true;
         String action = "giving the job its own /dev/pts";
         keeper.require(action, Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
         keeper.require(

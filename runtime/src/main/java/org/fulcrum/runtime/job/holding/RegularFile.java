@@ -40,7 +40,9 @@ public record RegularFile(
                         && FileCalls.isOnNfs(file.fd())
                         && !job.scope().standIns().get().containsAll(otherWriters)
                 : file.status().type() == S_IFREG && job.outsiders().shares(file);
-        if (conflicts && !(job.scope().nohup() && file.isStandardStream() && !file.writes())) {
+        // Until a crash, a protected job has the very open files of its caller.
+        boolean isKept = job.scope().staysOnNode() && file.status().links() > 0 && !isLocked;
+        if (conflicts && !isKept && !(job.scope().nohup() && file.isStandardStream() && !file.writes())) {
             throw Unmovable.shared();
         }
         UsedFile used = job.files().of(file.first().pid(), file.fd());

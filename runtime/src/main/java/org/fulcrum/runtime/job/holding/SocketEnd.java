@@ -22,6 +22,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.NameCaches;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.net.RuntimeSockets;
@@ -69,6 +70,9 @@ public record SocketEnd(
         String peerPath = SocketState.path(socket.fd(), Nr.GETPEERNAME);
         if (JobMailboxes.isConnectionSocket(peerPath)) {
             throw new Unmovable(Obstacle.BUSY, "is a request for an express lane");
+        }
+        if (!state.peer().isEmpty() && NameCaches.isSocketOfNscd(peerPath)) {
+            throw new Unmovable(Obstacle.BUSY, "is a request to nscd");
         }
         if (!state.peer().isEmpty() && !job.hasSocket(state.peer()) && !peerPath.equals(USER_DIRECTORY)) {
             throw new Unmovable(

@@ -34,6 +34,8 @@ public final class UsedFile {
         OPEN,
         /** The job may write or has locked the file. */
         WRITTEN,
+        /** The job has a shared mapping of the file. */
+        MAPPED,
         /** The file is a standard stream. */
         STREAM,
         /** A process outside the job may write the file, or uses the same memory. */

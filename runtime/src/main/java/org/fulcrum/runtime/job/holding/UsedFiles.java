@@ -5,6 +5,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
+import org.fulcrum.runtime.job.NameCaches;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.holding.UsedFile.Use;
@@ -77,7 +79,8 @@ public final class UsedFiles {
     /** Returns the files that a process has mapped. */
     public List<MemberFiles.Mapped> mappedBy(int pid) throws IOException {
         Map<String, MemberFiles.Mapped> mapped = new LinkedHashMap<>();
-        for (Vma v : ProcFs.mappings(pid)) {
+        List<Vma> mappings = ProcFs.mappings(pid);
+        for (Vma v : mappings) {
             Optional<String> obstacle = obstacle(v);
             obstacle.ifPresent(text -> findings.block(Obstacle.MAPPING, pid, text));
             if (v.systemV()) {
@@ -86,12 +89,15 @@ public final class UsedFiles {
                 if (scope.ownsMailbox().test(pid, v)) {
                     mapped.put(v.device() + " " + v.inode(), mailbox(pid, v));
                 }
+            } else if (NameCaches.isOfNscd(v)) {
+                mapped.put(v.device() + " " + v.inode(), cacheOfNscd(pid, v, mappings));
             } else if (obstacle.isEmpty() && v.inode() != 0 && !v.path().equals("/dev/zero")) {
                 String key = v.device() + " " + v.inode();
                 String link = linkOf(v);
                 UsedFile file = byMapping.computeIfAbsent(key, _ -> ofLink(pid, link));
                 boolean writable = v.shared() && FileCalls.isOpenForWriting("/proc/" + pid + "/" + link);
                 file.note(Use.OPEN, v.shared());
+                file.note(Use.MAPPED, v.shared());
                 file.note(Use.WRITTEN, writable);
                 if (writable && !v.javaCounters() && outsiders.sharesMemory(v)) {
                     findings.block(
@@ -108,6 +114,18 @@ public final class UsedFiles {
             }
         }
         return List.copyOf(mapped.values());
+    }
+
+    /** A cache grows, so a process may have mapped it twice with different lengths. */
+    private MemberFiles.Mapped cacheOfNscd(int pid, Vma v, List<Vma> mappings) {
+        Vma longest = mappings.stream()
+                .filter(other -> NameCaches.isOfNscd(other) && other.inode() == v.inode())
+                .max(Comparator.comparingLong(Vma::length))
+                .orElse(v);
+        UsedFile copy = byMapping.computeIfAbsent(
+                v.device() + " " + v.inode() + " " + longest.length(),
+                _ -> of(pid, NameCaches.expiredCopy(pid, longest, pool)));
+        return new MemberFiles.Mapped(v.device(), v.inode(), copy.index(), false);
     }
 
     private static String linkOf(Vma v) {

@@ -44,6 +44,9 @@ public final class Handovers {
                 context.home().left(record.job(), record.peer());
             }
         }
+        records.lastDepartures()
+                .forEach(left ->
+                        context.mailboxesOf(left).restoreForwarding(left.copy().mailboxes(), left.peer()));
         for (MoveRecord record : records.all()) {
             Handover handover = new Handover(context, records, record, false, this::end);
             if (record.state().isFinal() && !handover.copy().exists()) {

@@ -42,10 +42,13 @@ import org.slf4j.LoggerFactory;
 abstract class ImageDestination implements JobDestination {
     private static final Logger LOG = LoggerFactory.getLogger(ImageDestination.class);
     private static final int MAX_WITNESS_TRIES = 3;
+    private static final int MAX_RESTART_WARNINGS = 10;
+    private static final Set<String> OF_LOCAL_FILES = Set.of(Obstacle.SCRATCH.code(), Obstacle.OUTSIDER.code());
 
     final JobContext context;
     final JobStore store;
     private final Optional<JobLink> witness;
+    private final boolean beginsProtection;
 
     /** Sees the mounts of the node, and not those of the job. */
     private final UserAgent agent;
@@ -53,6 +56,7 @@ abstract class ImageDestination implements JobDestination {
     private Reservation.Cpu cpu = new Reservation.Cpu(List.of(), List.of(), false);
     private @Nullable Draft draft;
     private long memoryBytes;
+    private List<Reason> restartWarnings = List.of();
 
     /** An image that is being written. {@code ofJob} sees the mounts of the job. */
     record Draft(
@@ -65,6 +69,7 @@ abstract class ImageDestination implements JobDestination {
     /** Checks the directory, and connects to any other node, which can prove that files are shared. */
     ImageDestination(JobContext context, Job job) throws IOException {
         this.context = context;
+        beginsProtection = job.isProtected() && job.keeperPid() == 0;
 
         store = context.store();
         Optional<String> problem = store.problem();
@@ -98,6 +103,16 @@ abstract class ImageDestination implements JobDestination {
     }
 
     @Override
+    public boolean staysOnNode() {
+        return beginsProtection || leavesJobAtHome();
+    }
+
+    /** Returns what a job that stays on this node would miss of its local files after a restart from the image. */
+    public List<Reason> restartWarnings() {
+        return restartWarnings;
+    }
+
+    @Override
     public boolean isWaiting() {
         return witness.filter(JobLink::isWaiting).isPresent();
     }
@@ -109,26 +124,30 @@ abstract class ImageDestination implements JobDestination {
     @Override
     public Sharing sharing(UserAgent ofJob) {
         if (witness.isPresent()) {
-            return new SharingProof(ofJob, new NodeWitness(witness.get()));
+            Sharing proof = new SharingProof(ofJob, new NodeWitness(witness.get()));
+            return staysOnNode() ? context.provenDirectories().extend(ofJob, proof, true) : proof;
         }
         Optional<Long> device = FileStatus.of(agent, store.directory() + "/.").map(FileStatus::device);
-        return Sharing.by(path -> FileCalls.isOnNetwork(ofJob, path)
+        Sharing guess = Sharing.by(path -> FileCalls.isOnNetwork(ofJob, path)
                 || !FileCalls.isIn(path, "/tmp")
                         && FileStatus.of(ofJob, path).map(FileStatus::device).equals(device));
+        return context.provenDirectories().extend(ofJob, guess, false);
     }
 
     @Override
     public List<Reason> offer(Job job, JobUser user, Reservation.Cpu needed, long bytes) {
         cpu = needed;
         String path = store.directory().toString();
-        if (witness.isPresent()
+        Optional<FileCalls.Room> shortage = FileCalls.roomIn(agent, path).filter(room -> room.bytes() < bytes);
+        if (shortage.isEmpty()
+                && witness.isPresent()
                 && draft == null
                 && sharing(agent).ofDirectory(path) == Sharing.Level.NONE
                 && agent.call(Nr.ACCESS, path, W_OK) == 0) {
             return List.of(Obstacle.STORAGE.blocker(
                     "other nodes do not see " + path + "; checkpoint.directory must be on shared storage"));
         }
-        return FileCalls.roomIn(agent, path).filter(room -> room.bytes() < bytes).stream()
+        return shortage.stream()
                 .map(room -> Obstacle.STORAGE.blocker("the job needs %s in %s, but only %s are free"
                         .formatted(ByteSize.of(bytes), path, ByteSize.of(room.bytes()))))
                 .toList();
@@ -169,6 +188,11 @@ abstract class ImageDestination implements JobDestination {
                 .collect(Collectors.toSet());
         writer.writeRecord(FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(draft().ofJob, watched, written)));
         memoryBytes = job.memoryBytes() + job.examination().fileBytes(true);
+        restartWarnings = job.examination().reasons().stream()
+                .filter(reason -> staysOnNode() && OF_LOCAL_FILES.contains(reason.code()))
+                .limit(MAX_RESTART_WARNINGS)
+                .map(reason -> Obstacle.SCRATCH.warning("at a restart, " + reason.text()))
+                .toList();
     }
 
     /** Returns the label of the finished image. */
@@ -194,7 +218,8 @@ abstract class ImageDestination implements JobDestination {
                 NodeRelease.CURRENT.number(),
                 seal,
                 checkpoint,
-                pageFiles);
+                pageFiles,
+                restartWarnings.stream().map(Reason::text).toList());
     }
 
     @Override

@@ -21,6 +21,8 @@ import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
+import org.fulcrum.runtime.job.copy.KeptFiles;
+import org.fulcrum.runtime.job.examination.ProvenDirectories;
 import org.fulcrum.runtime.job.increment.NodeIncrements;
 import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.job.network.PartNetworks;
@@ -58,6 +60,8 @@ public record JobContext(
         Pumps pumps,
         Guards guards,
         NodeIncrements increments,
+        KeptFiles keptFiles,
+        ProvenDirectories provenDirectories,
         PartNetworks networks,
         Supplier<PartPeers> parts,
         MoveEstimate estimate,
@@ -96,6 +100,9 @@ public record JobContext(
 
     /** Prepares the agent from which a new copy descends. The record of the move must exist. */
     void prepareAncestor(Agent root, MoveRecord record, JobParticipant participant) throws IOException {
+        if (record.job().hasPeers()) {
+            parts.get().requireOpenPort();
+        }
         participant.beforeBuild(root);
         if (record.job().isPart()) {
             root.enter(

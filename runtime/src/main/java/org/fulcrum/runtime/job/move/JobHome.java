@@ -71,4 +71,7 @@ public interface JobHome {
 
     /** Records that a job has a new home, before its processes on this node end. The call may be repeated. */
     void left(Job job, String newHome);
+
+    /** Returns a stored job with the name that its user has here, if its last home has not learned the name. */
+    Job withUserName(Job stored);
 }

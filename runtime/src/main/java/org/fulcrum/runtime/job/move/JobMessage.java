@@ -140,8 +140,11 @@ public sealed interface JobMessage {
     /** Connects the two pumps of a relay. Their packets follow. */
     record Connect(String relayId) implements JobMessage {}
 
-    /** Asks for the part that would start on the receiver. The answer is {@link Described}. */
-    record Describe(Job job) implements JobMessage {}
+    /**
+     * Asks for the part that would start on the receiver. The answer is {@link Described}. The receiver tests its
+     * tunnel to the node {@code peer}, which release 0.3 omits.
+     */
+    record Describe(Job job, String peer) implements JobMessage {}
 
     /** The answer to {@link Describe}. */
     record Described(Part part) implements JobMessage {}
@@ -162,6 +165,12 @@ public sealed interface JobMessage {
      * {@link PartEnded} or {@link Elsewhere}. See {@code KnownCopies} for {@code isSettled}.
      */
     record Announce(String jobId, PartRoute route, boolean isSettled) implements JobMessage {}
+
+    /**
+     * The sender's end of a trial tunnel. The answer is the receiver's end, and both then send {@link Done}. Since
+     * release 0.4.
+     */
+    record TunnelEnd(String host, int vni) implements JobMessage {}
 
     /** The announced copy gets no route. */
     record Skipped() implements JobMessage {}

@@ -23,9 +23,11 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenJob;
+import org.fulcrum.runtime.job.copy.InPlace;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.holding.CallerStreams;
 import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.process.MoveFailed;
@@ -48,6 +50,7 @@ public final class JobMove {
     private boolean hasResumed;
     private List<Reason> frozenReasons = List.of();
     private long fileBytes;
+    private List<ScratchEntry> nodeScratch = List.of();
     private Runnable removeOriginals = () -> {};
 
     /** Prepares the move. */
@@ -78,6 +81,7 @@ public final class JobMove {
         JobHandover end = handovers.awaitEnd(handover);
         destination.finish(handover.record());
         if (end == JobHandover.KEPT) {
+            context.keptFiles().drop(handover.record().image());
             return failure;
         }
         warningsOf(verdict.reasons(), frozenReasons).forEach(warnings);
@@ -87,6 +91,11 @@ public final class JobMove {
         MoveCost cost = progress.cost();
         return new MoveResult.Moved(new MoveCost(
                 cost.from(), cost.to(), cost.bytes() + fileBytes, cost.totalMillis(), cost.frozenMillis()));
+    }
+
+    /** Returns the entries that the image has from the node's own scratch directories. */
+    public List<ScratchEntry> nodeScratch() {
+        return nodeScratch;
     }
 
     /** Returns the result that counts if the job stays. Only the handover knows whether it does. */
@@ -154,6 +163,7 @@ public final class JobMove {
                 blockers = offer(members, frozen);
                 if (blockers.isEmpty()) {
                     write(handover, frozen);
+                    nodeScratch = context.neighbours().sharesScratch(job) ? frozen.writtenScratch() : List.of();
                     if (!destination.leavesJobAtHome()) {
                         commit(handover, freeze, frozen);
                     }
@@ -190,6 +200,10 @@ public final class JobMove {
         if (destination.isStorage() && LateSignals.haveArrived(freeze.members())) {
             throw new MoveFailed(Obstacle.BUSY.code(), "the job has got a signal while it was stored; try again");
         }
+        boolean isInPlace = destination.staysOnNode();
+        if (isInPlace) {
+            context.keptFiles().keep(handover.record().image(), found);
+        }
         progress.beginCommit();
         context.protection().beforeCommit(job);
         LateSignals.noteCapture(handover.copy(), freeze.members(), found.inventory());
@@ -200,13 +214,19 @@ public final class JobMove {
                         handover.record().copy().keeper(),
                         frozen.locks(),
                         frozen.pendingSignals(),
-                        job.keeperPid() == 0 ? frozen.writtenScratch() : List.of(),
-                        preflight.namedPaths(found),
+                        nodeScratch,
+                        isInPlace ? List.of() : preflight.namedPaths(found),
                         frozen.errorFile(),
                         List.of(),
-                        handover.record().copy().boot()));
+                        handover.record().copy().boot(),
+                        isInPlace ? List.of(InPlace.of(found.inventory().scope())) : List.of(),
+                        "",
+                        context.mailboxesOf(handover.record())
+                                .addressesOf(handover.copy().processes())));
         fileBytes = found.fileBytes(false);
-        removeOriginals = found.systemV()::removeOwn;
+        if (!isInPlace) {
+            removeOriginals = found.systemV()::removeOwn;
+        }
     }
 
     private void reportCommit(Handover handover) throws IOException {

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 
 /** Moves whole jobs from and to this node. Thread-safe. */
@@ -24,8 +25,15 @@ public interface JobMoves extends JobTransport {
      * @param allowsCpuMismatch accepts a target whose processor lacks instructions that the job may use
      * @param timing the wanted pause and the deadline
      * @param cause why the job moves
+     * @param forbidden the kinds of warnings that prevent the move
      */
-    record Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {
+    record Options(
+            boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause, Set<Obstacle> forbidden) {
+        /** Creates options that forbid no kind of warning. */
+        public Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {
+            this(nohup, allowsCpuMismatch, timing, cause, Set.of());
+        }
+
         /** Returns whether a node has chosen the move by itself, only to make the job faster. Nobody waits for it. */
         public boolean isOfBalance() {
             return cause == MoveCause.LOAD;
@@ -40,6 +48,10 @@ public interface JobMoves extends JobTransport {
                     .map(finding -> isOfBalance() && Jobs.warnsOfDifference(finding)
                             ? Reason.blocker(finding.code(), "only a person may accept this: " + finding.text())
                             : finding)
+                    .map(finding ->
+                            forbidden.stream().anyMatch(kind -> kind.code().equals(finding.code()))
+                                    ? Reason.blocker(finding.code(), finding.text())
+                                    : finding)
                     .filter(finding -> finding.severity() == Reason.Severity.BLOCKER)
                     .toList();
         }

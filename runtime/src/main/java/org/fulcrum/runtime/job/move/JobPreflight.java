@@ -89,7 +89,8 @@ public final class JobPreflight implements AutoCloseable {
                         () -> context.neighbours().of(job),
                         () -> context.pumps().snapshot(job.id()),
                         Optional.of(context.moves().mailboxes()),
-                        context.networkOf(job).map(network -> network)),
+                        context.networkOf(job).map(network -> network),
+                        context.neighbours().sharesScratch(job)),
                 job,
                 participant,
                 options.nohup(),
@@ -125,10 +126,17 @@ public final class JobPreflight implements AutoCloseable {
         return thread.call(LIMITS, () -> findVerdict(waitsForHashes, measures), _ -> {});
     }
 
-    /** Writes the frozen job to its destination. Fails if a file server does not answer for 60 s. */
+    /**
+     * Writes the frozen job to its destination. Fails if a file server does not answer for 60 s. A hibernation waits as
+     * long as an agent does.
+     */
     void transfer(FrozenJob frozen, List<Relay> relays, LongConsumer progress) throws IOException {
+        boolean isHibernation =
+                target.orElseThrow().isStorage() && !target.orElseThrow().staysOnNode();
         boolean unusedSent = thread.call(
-                TRANSFER_LIMITS,
+                isHibernation
+                        ? new WatchedThread.Limits(context.programs().timeout(), TRANSFER_LIMITS.total())
+                        : TRANSFER_LIMITS,
                 () -> {
                     frozen.flush(target.orElseThrow().leavesJobAtHome());
                     target.orElseThrow().receive(frozen, relays, bytes -> {

@@ -69,6 +69,7 @@ public record JobProtection(JobContext context) {
      */
     private void watch(Guard guard, MoveRecord arrival) {
         arrival.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
+        arrival.copy().inPlace().forEach(facts -> facts.scratchDirectories().forEach(guard::ignore));
         if (context.home().participantOf(arrival.job()).mayRestartJob()) {
             guard.deferEnd();
         }

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.job.protection.Rollback;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.job.store.RolledBackFiles;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -102,6 +103,7 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
                             + Math.ceilDiv(lostMillis(files, crash), 1_000) + " s of work from its checkpoint of "
                             + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS))));
             if (rollback.keepRemoved(kept)) {
+                new RolledBackFiles(agent, kept).seal(context.store().keys().current());
                 warnings.add(Obstacle.RESTART.warning("the files of that work stay in " + kept + " for 7 days"));
             }
             if (!conflicts.isEmpty()) {

@@ -88,6 +88,7 @@ public final class JobResume {
                         .toList());
             }
             warnings.addAll(reasons);
+            label.restartWarnings().forEach(text -> warnings.add(Obstacle.SCRATCH.warning(text)));
             Optional<Reason> failure =
                     takeOut(presentUser(), (root, agent, handover) -> build(root, agent, handover, options, progress));
             progress.programResumed();
@@ -108,7 +109,7 @@ public final class JobResume {
     }
 
     private Optional<Reason> refusal() {
-        return context.home().refusal(label.job()).map(Obstacle.REFUSED::blocker);
+        return context.home().refusal(context.home().withUserName(label.job())).map(Obstacle.REFUSED::blocker);
     }
 
     private JobUser presentUser() throws IOException {

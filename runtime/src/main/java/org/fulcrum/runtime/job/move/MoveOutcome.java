@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.job.TcpSockets;
 import org.fulcrum.runtime.job.caller.Stub;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.job.network.PartNetwork;
@@ -92,6 +93,7 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
 
     private void dropCopy() throws IOException {
         List<ProcessId> processes = copy.processes();
+        TcpSockets.releasePorts(processes);
         context.mailboxesOf(record).forward(processes, record.peer());
         processes.forEach(process -> context.managed(process.pid()).ifPresent(context.processes()::removeEnded));
         if (context.hasStub(record)) {

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.caller.Pumps;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
+import org.fulcrum.runtime.job.copy.InPlace;
 import org.fulcrum.runtime.job.copy.NewFamily;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
@@ -39,11 +40,14 @@ public record MoveRecord(
      * Facts about this node's copy of the job.
      *
      * @param movedSignals mask of the signals that were pending in the first process
-     * @param scratch at the first home, the entries that have moved with the job
+     * @param scratch at the first home, the entries that have moved with the job, or are in its latest checkpoint
      * @param namedPaths those of the entries that the job has named
      * @param errorFile at the first home, the path of the job's standard error if that is a file; else empty
      * @param returned at the first home, one element if the return of the files needs the owner's attention
      * @param boot identifies the boot of the machine in which the copy has existed
+     * @param inPlace one element in both records of a job that is rebuilt on its first home
+     * @param survivorsHome at the first home, the node from which the files must return a second time; else empty
+     * @param mailboxes the addresses of the processes that have left
      */
     public record Copy(
             ProcessId keeper,
@@ -53,13 +57,59 @@ public record MoveRecord(
             List<String> namedPaths,
             String errorFile,
             List<ReturnState> returned,
-            String boot) {
+            String boot,
+            List<InPlace> inPlace,
+            String survivorsHome,
+            List<String> mailboxes) {
         static Copy of(ProcessId keeper, List<FrozenCopy.Locks> locks) {
-            return new Copy(keeper, locks, 0, List.of(), List.of(), "", List.of(), ProcFs.currentBoot());
+            return new Copy(
+                    keeper,
+                    locks,
+                    0,
+                    List.of(),
+                    List.of(),
+                    "",
+                    List.of(),
+                    ProcFs.currentBoot(),
+                    List.of(),
+                    "",
+                    List.of());
         }
 
         public Copy with(ReturnState outcome) {
-            return new Copy(keeper, locks, movedSignals, scratch, namedPaths, errorFile, List.of(outcome), boot);
+            return new Copy(
+                    keeper,
+                    locks,
+                    movedSignals,
+                    scratch,
+                    namedPaths,
+                    errorFile,
+                    List.of(outcome),
+                    boot,
+                    inPlace,
+                    survivorsHome,
+                    mailboxes);
+        }
+
+        /** Returns these facts with the entries that the next return of the files compares. */
+        public Copy withScratch(List<ScratchEntry> entries, String homeOfSurvivors) {
+            return new Copy(
+                    keeper,
+                    locks,
+                    movedSignals,
+                    entries,
+                    namedPaths,
+                    errorFile,
+                    returned,
+                    boot,
+                    inPlace,
+                    homeOfSurvivors,
+                    mailboxes);
+        }
+
+        /** Returns the facts about the copy that replaces this copy in place. */
+        Copy rebuiltAs(ProcessId newKeeper, List<FrozenCopy.Locks> newLocks) {
+            return new Copy(newKeeper, newLocks, 0, scratch, List.of(), "", List.of(), boot, inPlace, "", List.of());
         }
     }
 
@@ -81,6 +131,11 @@ public record MoveRecord(
     /** Returns whether the job is only frozen for a checkpoint, and stays at its home. */
     public boolean isCheckpoint() {
         return peer.equals(Job.CHECKPOINT);
+    }
+
+    /** Returns whether this move only gives the job a guard on its first home. */
+    public boolean isInPlace() {
+        return !copy.inPlace.isEmpty();
     }
 
     public ProcessId firstProcess() {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.wire.RecordFiles;
 
 /** The records of job moves in the state directory. They survive a cut in power. Thread-safe. */
@@ -24,6 +26,9 @@ public final class MoveRecords {
     private static final Duration LIFETIME = Duration.ofDays(30);
     private static final Duration LATEST = Duration.ofMinutes(5);
     private static final Duration LISTED = Duration.ofDays(7);
+    private static final Comparator<MoveRecord> IN_LIFE_OF_JOB = Comparator.<MoveRecord>comparingLong(
+                    r -> r.job().epoch())
+            .thenComparing(r -> r.state().isOfOldHome());
 
     private final RecordFiles<MoveRecord> files;
     private final Map<String, MoveRecord> byId = new ConcurrentHashMap<>();
@@ -57,13 +62,48 @@ public final class MoveRecords {
                 .findFirst();
     }
 
+    /** Returns the facts about the copy that a resume replaces in place; empty for any other arrival. */
+    Optional<MoveRecord.Copy> originalOf(MoveRecord arrival) {
+        return get(arrival.image())
+                .filter(stored -> stored.isInPlace()
+                        && stored.job().epoch() + 1 == arrival.job().epoch()
+                        && stored.copy().boot().equals(arrival.copy().boot()))
+                .map(MoveRecord::copy);
+    }
+
+    /** Stores the scratch entries of a new checkpoint, if the job has the scratch directories of this node. */
+    public void noteCheckpointScratch(Job job, List<ScratchEntry> entries) throws IOException {
+        Optional<MoveRecord> arrival = arrivalOf(job)
+                .filter(found -> found.isInPlace() && !found.copy().scratch().equals(entries));
+        if (arrival.isPresent()) {
+            store(arrival.get().with(arrival.get().job(), arrival.get().copy().withScratch(entries, "")));
+        }
+    }
+
+    /**
+     * Returns the entries that a job has last taken from the scratch directories of this node, its first home. A job
+     * that was rebuilt in place has taken them at its next move or its last checkpoint.
+     */
+    public List<ScratchEntry> takenScratch(MoveRecord departure) {
+        return arrivalOf(departure.job().atNextHome())
+                .filter(MoveRecord::isInPlace)
+                .map(arrival -> all().stream()
+                        .filter(r -> r.state() == JobHandover.LEFT
+                                && r.job().id().equals(arrival.job().id())
+                                && r.job().epoch() == arrival.job().epoch())
+                        .findFirst()
+                        .orElse(arrival))
+                .orElse(departure)
+                .copy()
+                .scratch();
+    }
+
     /** Returns the record of the job's last arrival or departure. */
     public Optional<MoveRecord> lastOf(String jobId) {
         return all().stream()
                 .filter(r -> r.job().id().equals(jobId))
                 .filter(r -> r.state() == JobHandover.RUNNING || r.state() == JobHandover.LEFT)
-                .max(Comparator.<MoveRecord>comparingLong(r -> r.job().epoch())
-                        .thenComparing(r -> r.state().isOfOldHome()));
+                .max(IN_LIFE_OF_JOB);
     }
 
     /**
@@ -78,6 +118,19 @@ public final class MoveRecords {
                 .filter(record -> storedMillis(record) >= since)
                 .filter(record -> waitStatus(record).isEmpty()
                         && lastOf(record.job().id()).equals(Optional.of(record)))
+                .toList();
+    }
+
+    /** Returns the last departure of each job that has not come back, the oldest one first. */
+    List<MoveRecord> lastDepartures() {
+        Map<String, MoveRecord> lastByJob = new HashMap<>();
+        all().stream()
+                .filter(r -> r.state() == JobHandover.RUNNING || r.state() == JobHandover.LEFT)
+                .sorted(IN_LIFE_OF_JOB)
+                .forEach(r -> lastByJob.put(r.job().id(), r));
+        return lastByJob.values().stream()
+                .filter(r -> r.state() == JobHandover.LEFT)
+                .sorted(Comparator.comparingLong(r -> r.job().startedMillis()))
                 .toList();
     }
 

@@ -30,13 +30,19 @@ public final class NeighbourJobs {
         this.records = records;
     }
 
+    /** Returns whether a job has not left its first home, and so has no private scratch directories. */
+    boolean sharesScratch(Job job) {
+        return job.keeperPid() == 0
+                || records.arrivalOf(job).filter(MoveRecord::isInPlace).isPresent();
+    }
+
     /**
      * Returns the jobs that share the scratch directories of a job's first home. Some may have left their files there.
      */
     List<ScratchClaims.Claimant> of(Job job) {
         List<Job> running = home.runningJobs().stream()
                 .filter(other -> other.uid() == job.uid()
-                        && other.keeperPid() == 0
+                        && sharesScratch(other)
                         && !other.id().equals(job.id()))
                 .toList();
         List<ScratchClaims.Claimant> all = new ArrayList<>();

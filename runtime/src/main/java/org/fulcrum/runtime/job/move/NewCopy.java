@@ -5,6 +5,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobParticipant;
@@ -39,10 +40,19 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
     void build(ImageReader reader, JobBuilder.StagingSource staging, Step afterFiles, Step beforeRecord)
             throws IOException {
         MoveRecord record = handover.record();
-        JobBuilder.Place place = new JobBuilder.Place(
-                root, context.moves().hashes(), context.home().scratchDirectories(), record.moveId(), handover.copy());
-        try (JobBuilder builder = new JobBuilder(place, record.job(), record.user(), participant);
-                DescriptorPool pool = new DescriptorPool()) {
+        Optional<MoveRecord.Copy> original = records.originalOf(record);
+        try (DescriptorPool pool = new DescriptorPool();
+                JobBuilder builder = new JobBuilder(
+                        new JobBuilder.Place(
+                                root,
+                                context.moves().hashes(),
+                                context.home().scratchDirectories(),
+                                record.moveId(),
+                                handover.copy(),
+                                original.map(_ -> context.keptFiles().take(record.image(), pool))),
+                        record.job(),
+                        record.user(),
+                        participant)) {
             JobBuilder.Built built = builder.build(reader, staging, observer(afterFiles));
             context.protection().afterBuild(record, participant);
             if (!record.image().isEmpty()) { // no old copy has the locks, but another process may
@@ -61,7 +71,8 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
                                     built.first().pid(),
                                     built.first().startTicks(),
                                     built.keeper().pid()),
-                    MoveRecord.Copy.of(built.keeper(), built.locks()));
+                    original.map(facts -> facts.rebuiltAs(built.keeper(), built.locks()))
+                            .orElseGet(() -> MoveRecord.Copy.of(built.keeper(), built.locks())));
             OptionalInt deadline = context.protection().openDeadline(record);
             deadline.ifPresent(pool::add);
             builder.keep(status, deadline);

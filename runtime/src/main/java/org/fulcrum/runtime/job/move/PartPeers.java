@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.move;
 
+import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.network.PartNetwork;
 
 /** Keeps the parts on this node in touch with the other parts of their jobs. Thread-safe. */
@@ -9,4 +10,7 @@ public interface PartPeers {
      * repeated.
      */
     void connect(PartNetwork network);
+
+    /** Throws if a firewall would cut off a part that comes to this node. Takes 4 s per node that is not reached. */
+    void requireOpenPort() throws JobRefused;
 }

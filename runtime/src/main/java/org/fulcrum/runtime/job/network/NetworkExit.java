@@ -19,7 +19,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -28,6 +30,7 @@ import org.fulcrum.runtime.linux.network.Devices;
 import org.fulcrum.runtime.linux.network.NetworkNamespace;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.platform.JobUser;
 
 /**
@@ -84,11 +87,7 @@ public final class NetworkExit {
         offerTunnelDevice(root);
         root.call(Nr.SETPRIORITY, 0, 0, 0); // the runtime has a higher priority
         root.become(user);
-        try (Agent anchor = root.fork(CLONE_NEWUSER | CLONE_NEWNET, 0, SIGCHLD)) {
-            anchor.call(Nr.PRCTL, PR_SET_DUMPABLE, 1);
-            anchor.write("/proc/self/setgroups", "deny");
-            anchor.write("/proc/self/uid_map", "0 " + Integer.toUnsignedString(user.uid()) + " 1");
-            anchor.write("/proc/self/gid_map", "0 " + Integer.toUnsignedString(user.gid()) + " 1");
+        try (Agent anchor = createUserNamespace(root, user)) {
             root.execute(List.of(
                     program,
                     "--foreground",
@@ -135,6 +134,38 @@ public final class NetworkExit {
             process.signal(SIGKILL);
             throw e;
         }
+    }
+
+    /** Returns a child of the user's agent in new namespaces. */
+    private static Agent createUserNamespace(Agent ofUser, JobUser user) throws IOException {
+        Agent anchor = ofUser.fork(0, 0, SIGCHLD);
+        try {
+            anchor.require("unshare", Nr.UNSHARE, CLONE_NEWUSER | CLONE_NEWNET);
+            anchor.call(Nr.PRCTL, PR_SET_DUMPABLE, 1);
+            anchor.write("/proc/self/setgroups", "deny");
+            anchor.write("/proc/self/uid_map", "0 " + Integer.toUnsignedString(user.uid()) + " 1");
+            anchor.write("/proc/self/gid_map", "0 " + Integer.toUnsignedString(user.gid()) + " 1");
+            return anchor;
+        } catch (RuntimeException e) {
+            anchor.close();
+            throw new IOException(
+                    "pasta needs a user namespace, which the user cannot create (" + e.getMessage() + "); "
+                            + namespaceRemedy(name -> KernelFiles.read(Path.of("/proc/sys", name.replace('.', '/')))
+                                    .strip()),
+                    e);
+        }
+    }
+
+    /** Names the setting that forbids user namespaces. {@code sysctl} returns the value of a setting. */
+    static String namespaceRemedy(UnaryOperator<String> sysctl) {
+        return Stream.of(
+                        "user.max_user_namespaces=0",
+                        "kernel.unprivileged_userns_clone=0",
+                        "kernel.apparmor_restrict_unprivileged_userns=1")
+                .filter(setting -> setting.endsWith("=" + sysctl.apply(setting.substring(0, setting.indexOf('=')))))
+                .findFirst()
+                .map(setting -> "the cause is the sysctl " + setting)
+                .orElse("check the node's security modules");
     }
 
     /** Without udev, only root may open /dev/net/tun. */

@@ -5,7 +5,6 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_KEEPALIVE;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_PROTOCOL;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_USER_TIMEOUT;
 
 import java.io.IOException;
@@ -28,16 +27,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.job.Holder;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.job.PartLink;
 import org.fulcrum.runtime.job.PartRoute;
+import org.fulcrum.runtime.job.TcpSockets;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
-import org.fulcrum.runtime.linux.agent.ProcessId;
-import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import org.fulcrum.runtime.linux.network.Devices;
 import org.fulcrum.runtime.linux.network.ListenQueue;
 import org.fulcrum.runtime.linux.network.NetworkNamespace;
@@ -253,7 +250,7 @@ public final class PartNetwork implements PartLink {
     /** Stops all packets of the frozen part. Waits at most 250 ms until the peers have confirmed what is on its way. */
     public void close(Collection<Integer> members) {
         try (DescriptorPool pool = new DescriptorPool()) {
-            List<Integer> sockets = connectionsOf(members, pool);
+            List<Integer> sockets = TcpSockets.of(members, pool);
             long deadline = System.nanoTime() + CONFIRMATION_TIMEOUT_NANOS;
             while (sockets.stream().anyMatch(TcpRepair::awaitsConfirmation) && System.nanoTime() - deadline < 0) {
                 LockSupport.parkNanos(POLL_NANOS);
@@ -284,7 +281,7 @@ public final class PartNetwork implements PartLink {
     /** Lets the connections of frozen processes continue at once. */
     public void wake(Collection<Integer> members) {
         try (DescriptorPool pool = new DescriptorPool()) {
-            connectionsOf(members, pool).forEach(TcpRepair::wake);
+            TcpSockets.of(members, pool).forEach(TcpRepair::wake);
         }
     }
 
@@ -295,7 +292,7 @@ public final class PartNetwork implements PartLink {
     public void preventTimeouts(Supplier<Set<Integer>> members) {
         if (TcpTable.of(namespace()).stream().anyMatch(row -> row.isUnanswered() && isPeer(row.peer()))) {
             try (DescriptorPool pool = new DescriptorPool()) {
-                for (int fd : connectionsOf(members.get(), pool)) {
+                for (int fd : TcpSockets.of(members.get(), pool)) {
                     if (TcpRepair.leadsTo(fd, this::isPeer)) {
                         Descriptors.setOption(fd, SOL_SOCKET, SO_KEEPALIVE, 0);
                         Descriptors.setOption(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, 0);
@@ -303,20 +300,6 @@ public final class PartNetwork implements PartLink {
                 }
             }
         }
-    }
-
-    private static List<Integer> connectionsOf(Collection<Integer> members, DescriptorPool pool) {
-        List<Integer> sockets = new ArrayList<>();
-        for (int pid : members) {
-            int process = pool.add(ProcessId.of(pid).open());
-            Holder.allOf(pid).stream()
-                    .filter(holder -> holder.link().startsWith("socket:"))
-                    .map(holder -> pool.add(Descriptors.copyFromProcess(process, holder.number())))
-                    .filter(fd ->
-                            fd >= 0 && Descriptors.option(fd, SO_PROTOCOL) == IPPROTO_TCP && !RuntimeSockets.isLane(fd))
-                    .forEach(sockets::add);
-        }
-        return sockets;
     }
 
     @Override

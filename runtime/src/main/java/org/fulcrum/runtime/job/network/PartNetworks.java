@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.network;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNET;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUTS;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -54,7 +55,7 @@ public final class PartNetworks {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartNetworks.class);
     private static final int VERSION = 1;
-    private static final int VNI_COUNT = 1 << 24;
+    static final int VNI_COUNT = 1 << 24;
     private static final int MAX_VNI_TRIES = 8;
     private static final int TRIAL_MTU = 1_400;
 
@@ -84,6 +85,9 @@ public final class PartNetworks {
     private final RecordFiles<NetworkRecord> files;
     private final Set<PartNetwork> all = ConcurrentHashMap.newKeySet();
     private final SecureRandom random = new SecureRandom();
+
+    /** Why the latest start of pasta has failed; empty after a success. */
+    private volatile Optional<String> exitFailure = Optional.empty();
 
     /** Reads the networks of an earlier runtime. {@code address} is that at which other nodes reach this one. */
     public PartNetworks(String node, String address, Path runDirectory, Agent.Programs programs, Path shell)
@@ -163,13 +167,30 @@ public final class PartNetworks {
         } catch (JobRefused e) {
             return List.of(Obstacle.REFUSED.blocker(e.reason().text()));
         }
-        return NetworkExit.program().isPresent() ? List.of() : List.of(Obstacle.NETWORK.warning(withoutExit(node)));
+        return NetworkExit.program().isPresent() && exitFailure.isEmpty()
+                ? List.of()
+                : List.of(Obstacle.NETWORK.warning(withoutExit()));
     }
 
-    /** Returns the warning for a part on a node without a running pasta. */
-    public static String withoutExit(String node) {
+    /** Returns the warning for a part without a running pasta. */
+    public String withoutExit() {
         return "the job reaches no machine outside its job network from " + node
-                + "; install pasta there, from the package passt";
+                + (NetworkExit.program().isEmpty()
+                        ? "; install pasta there, from the package passt"
+                        : ": " + exitFailure.orElse("pasta has ended"));
+    }
+
+    /** Starts pasta for a user in a new namespace, and ends both. Throws the cause of a failure. */
+    public static void tryExit(Agent.Programs programs, String pasta, JobUser user, Part here) throws IOException {
+        try (Agent root = Agent.start(programs);
+                Agent caretaker = Agent.start(programs)) {
+            NetworkNamespace namespace = enterNewNamespaces(caretaker, here);
+            try (Devices devices = new Devices(namespace)) {
+                devices.start("lo");
+                devices.addAddress("lo", here.host(), Integer.SIZE);
+            }
+            NetworkExit.start(pasta, root, user, here, here.device(), namespace).signal(SIGKILL);
+        }
     }
 
     /** Creates the network for a new copy of a part. It is closed, and no peer knows its route. */
@@ -255,11 +276,14 @@ public final class PartNetworks {
     private ProcessId startExit(Agent root, JobUser user, Job job, Part here, NetworkNamespace namespace) {
         Optional<String> program = NetworkExit.program();
         try {
-            return program.isEmpty()
+            ProcessId exit = program.isEmpty()
                     ? ProcessId.NONE
                     : NetworkExit.start(
                             program.get(), root, user, job.parts().get(job.position()), here.device(), namespace);
+            exitFailure = Optional.empty();
+            return exit;
         } catch (IOException | RuntimeException e) {
+            exitFailure = Optional.of(Failures.describe(e));
             LOG.warn(
                     LogEvent.NETWORK_ERROR,
                     "job {} reaches no machine outside its job network: {}",

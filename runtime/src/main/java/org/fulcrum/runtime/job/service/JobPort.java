@@ -65,7 +65,7 @@ record JobPort(
                 link.send(new JobMessage.Done());
             }
             case JobMessage.Connect connect -> relays.serve(link, connect.relayId());
-            case JobMessage.Describe question -> link.send(starts.describe(question.job()));
+            case JobMessage.Describe question -> link.send(starts.describe(question.job(), question.peer()));
             case JobMessage.ExpectFirstPart order -> {
                 requireSender(link, Optional.of(order.callerNode()));
                 link.send(starts.expect(order));
@@ -75,6 +75,7 @@ record JobPort(
                 requireSender(link, Optional.of(peer.route().node()));
                 link.send(routes.answer(peer));
             }
+            case JobMessage.TunnelEnd end -> new TunnelTrials(context).serve(link, end);
             case JobMessage.Skip skip -> link.send(routes.answer(skip));
             case JobMessage.PartEnded end -> link.send(routes.answer(end));
             default -> throw new IOException("a connection cannot begin with this message");

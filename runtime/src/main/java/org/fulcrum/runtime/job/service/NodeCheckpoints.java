@@ -33,6 +33,7 @@ import org.fulcrum.runtime.job.move.MoveRecords;
 import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
 import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.RolledBackFiles;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -40,6 +41,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.fulcrum.runtime.security.SealKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,15 +88,18 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                 () -> {});
         try (CheckpointDestination destination = new CheckpointDestination(context, job, guard);
                 JobPreflight preflight = new JobPreflight(context, job, OPTIONS, Optional.of(destination))) {
-            MoveResult result = new JobMove(context, handovers, job, destination, preflight, progress).perform(_ -> {});
+            JobMove move = new JobMove(context, handovers, job, destination, preflight, progress);
+            MoveResult result = move.perform(_ -> {});
             if (destination.moveId().isPresent()) {
                 records.remove(destination.moveId().get());
             }
             if (result.succeeded()) {
                 long bytes = destination.complete();
+                records.noteCheckpointScratch(job, move.nodeScratch());
                 MoveCost cost = progress.cost();
                 return new MoveResult.Moved(
-                        new MoveCost(cost.from(), cost.to(), bytes, cost.totalMillis(), cost.frozenMillis()));
+                        new MoveCost(cost.from(), cost.to(), bytes, cost.totalMillis(), cost.frozenMillis()),
+                        destination.restartWarnings());
             }
             return result;
         }
@@ -263,11 +268,12 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
 
     @Override
     public void removeRolledBackFiles() throws IOException {
+        SealKeys keys = context.store().keys();
         context.store()
                 .rolledBackBefore(System.currentTimeMillis() - ROLLED_BACK_LIFETIME.toMillis())
                 .forEach((path, owner) -> {
                     try (UserAgent agent = context.agentOf(owner, 0)) {
-                        agent.removeTree(path);
+                        new RolledBackFiles(agent, path).removeIfSealed(keys);
                     }
                 });
     }

@@ -30,6 +30,8 @@ import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
 import org.fulcrum.runtime.job.caller.ShutdownSignals;
+import org.fulcrum.runtime.job.copy.KeptFiles;
+import org.fulcrum.runtime.job.examination.ProvenDirectories;
 import org.fulcrum.runtime.job.increment.NodeIncrements;
 import org.fulcrum.runtime.job.move.Handover;
 import org.fulcrum.runtime.job.move.Handovers;
@@ -124,10 +126,14 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
                 processes,
                 bringHome,
                 deputies,
-                programs,
+                home.store()
+                        .map(store -> programs.outlasting(store.rules().lease()))
+                        .orElse(programs),
                 pumps,
                 guards,
                 new NodeIncrements(),
+                new KeptFiles(),
+                new ProvenDirectories(),
                 networks,
                 () -> started.orElseThrow().routes(),
                 estimate,
@@ -196,20 +202,27 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
         started.orElseThrow().relays().connect(record);
         ProcessId stub = record.firstProcess();
         String jobId = record.job().id();
-        if (context().hasStub(record) && stub.isAlive()) {
+        if (!context().hasStub(record)) {
+            return;
+        }
+        StubLink link =
+                new StubLink(context(), records, record, started.orElseThrow().shutdown());
+        boolean hasCaller = stub.isAlive();
+        if (hasCaller) {
             jobsByStub.put(stub, jobId);
             returns.put(jobId, new ReturnState(ReturnState.PENDING, context().self(), ""));
+        } else {
+            noteReturn(record.moveId());
+        }
+        // After a reboot, the files of the first return may be gone.
+        if (hasCaller || link.awaitsSurvivors() && record.copy().boot().equals(ProcFs.currentBoot())) {
             Thread.ofPlatform().daemon().name("stub " + jobId).start(() -> {
-                StubLink link = new StubLink(
-                        context(), records, record, started.orElseThrow().shutdown());
                 link.run();
                 noteReturn(record.moveId());
                 jobsByStub.remove(stub);
                 link.returnLaterChanges();
                 noteReturn(record.moveId());
             });
-        } else if (context().hasStub(record)) {
-            noteReturn(record.moveId());
         }
     }
 

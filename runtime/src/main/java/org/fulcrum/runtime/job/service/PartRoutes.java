@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.core.residency.KnownCopies;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.move.Handover;
 import org.fulcrum.runtime.job.move.Handovers;
@@ -82,6 +83,13 @@ final class PartRoutes implements PartPeers {
                 && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
+    }
+
+    /** One other node may have the fault itself, so a second one is tried. */
+    @Override
+    public void requireOpenPort() throws JobRefused {
+        new TunnelTrials(context)
+                .requireAny(context.home().otherNodes().stream().limit(2).toList());
     }
 
     private void announce(PartNetwork network) {

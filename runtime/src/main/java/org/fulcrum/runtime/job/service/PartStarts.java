@@ -32,7 +32,6 @@ import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.move.PartLauncher;
 import org.fulcrum.runtime.job.network.PartNetwork;
-import org.fulcrum.runtime.job.network.PartNetworks;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.log.Failures;
@@ -71,7 +70,11 @@ final class PartStarts implements PartLauncher {
     }
 
     private Job withParts(Job job, List<String> nodes) throws IOException {
-        List<Part> parts = onAll(nodes, _ -> new JobMessage.Describe(job), JobMessage.Described.class).stream()
+        List<Part> parts = onAll(
+                        nodes,
+                        i -> new JobMessage.Describe(job, nodes.get(Math.max(0, i - 1))),
+                        JobMessage.Described.class)
+                .stream()
                 .map(JobMessage.Described::part)
                 .toList();
         if (parts.stream().map(Part::address).distinct().count() < parts.size()
@@ -121,8 +124,9 @@ final class PartStarts implements PartLauncher {
         return answers;
     }
 
-    JobMessage describe(Job job) throws IOException {
+    JobMessage describe(Job job, String peer) throws IOException {
         requireAccepted(job, job.uid());
+        new TunnelTrials(context).requireAny(List.of(peer));
         return new JobMessage.Described(context.networks().describeNode());
     }
 
@@ -262,7 +266,7 @@ final class PartStarts implements PartLauncher {
     private List<Reason> warningsOf(PartNetwork network) {
         return network.hasExit()
                 ? List.of()
-                : List.of(Obstacle.NETWORK.warning(PartNetworks.withoutExit(context.self())));
+                : List.of(Obstacle.NETWORK.warning(context.networks().withoutExit()));
     }
 
     private void begin(PartNetwork network, Job job, int pid) {

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.caller.ShutdownSignals;
 import org.fulcrum.runtime.job.caller.Stub;
+import org.fulcrum.runtime.job.copy.InPlace;
 import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
@@ -42,14 +43,11 @@ final class StubLink {
     private static final int MAX_LATER_FAILURES = 3_600;
 
     private final JobContext context;
-    private final MoveRecord departure;
+    private MoveRecord departure;
     private final ShutdownSignals shutdown;
     private final String jobId;
     private final MoveRecords records;
     private String home;
-
-    /** The entries of the first return, if processes have outlived the first process. */
-    private Optional<List<ScratchEntry>> returned = Optional.empty();
 
     StubLink(JobContext context, MoveRecords records, MoveRecord departure, ShutdownSignals shutdown) {
         this.records = records;
@@ -57,7 +55,12 @@ final class StubLink {
         this.departure = departure;
         this.shutdown = shutdown;
         jobId = departure.job().id();
-        home = departure.peer();
+        home = awaitsSurvivors() ? departure.copy().survivorsHome() : departure.peer();
+    }
+
+    /** Returns whether processes have outlived the first process, so that the files must return again. */
+    boolean awaitsSurvivors() {
+        return !departure.copy().survivorsHome().isEmpty();
     }
 
     /** Returns when the job or the stub has ended. */
@@ -157,11 +160,28 @@ final class StubLink {
         if (end.waitStatus() == StubRequests.LOST) {
             context.pumps().drop(pump -> pump.moveId().equals(departure.moveId()));
         }
-        boolean isComplete = returnFiles(link, departure.copy().scratch(), end, ReturnState.FAILED);
+        boolean isComplete = returnFiles(link, end, ReturnState.FAILED);
+        if (isComplete && end.hasSurvivors() && !end.directories().isEmpty()) {
+            store(departure.copy().withScratch(end.scratch(), home));
+        }
+        if (records.lastOf(jobId)
+                .filter(last -> last.isInPlace() && records.waitStatus(last).isPresent())
+                .isEmpty()) {
+            departure.copy().inPlace().forEach(InPlace::skipOutput);
+        }
         stub.end(!isComplete && end.waitStatus() == 0 ? ReturnState.FAILED_STATUS << Byte.SIZE : end.waitStatus());
         if (isComplete) {
-            returned = Optional.of(end.scratch()).filter(_ -> end.hasSurvivors());
             confirm(link);
+        }
+    }
+
+    /** Without the record, only a later runtime lacks the facts. */
+    private void store(MoveRecord.Copy facts) {
+        departure = departure.with(departure.job(), facts);
+        try {
+            records.store(departure);
+        } catch (IOException e) {
+            LOG.warn(LogEvent.FILE_ERROR, "cannot record the return of the files of job {}: {}", jobId, e.getMessage());
         }
     }
 
@@ -174,15 +194,18 @@ final class StubLink {
     }
 
     /**
-     * Follows {@link #run}. Returns the files once more when the processes that have outlived the first one have ended.
+     * Follows {@link #run}, also in a later runtime. Returns the files once more when the processes that have outlived
+     * the first one have ended.
      */
     void returnLaterChanges() {
-        for (int failures = 0; returned.isPresent() && failures < MAX_LATER_FAILURES; failures++) {
+        for (int failures = 0; awaitsSurvivors() && failures < MAX_LATER_FAILURES; failures++) {
             try (JobLink link = context.connect(home)) {
                 link.stream().socket().timeout(0);
                 link.stream().socket().peerTimeout(JobLink.STEP_TIMEOUT_MILLIS);
                 JobMessage.Ended end = link.ask(new JobMessage.AwaitSurvivors(jobId), JobMessage.Ended.class);
-                if (returnFiles(link, returned.get(), end, ReturnState.INCOMPLETE)) {
+                boolean isComplete = returnFiles(link, end, ReturnState.INCOMPLETE);
+                store(departure.copy().withScratch(end.scratch(), ""));
+                if (isComplete) {
                     confirm(link);
                 }
                 return;
@@ -191,7 +214,8 @@ final class StubLink {
                 LockSupport.parkNanos(RETRY_NANOS);
             }
         }
-        if (returned.isPresent()) {
+        if (awaitsSurvivors()) {
+            store(departure.copy().withScratch(List.of(), ""));
             report(
                     ReturnState.INCOMPLETE,
                     "later changes to its scratch files stay on " + home + ", which does not answer");
@@ -199,8 +223,8 @@ final class StubLink {
     }
 
     /** Returns whether all files have arrived. Throws if the connection fails, so that the caller tries again. */
-    private boolean returnFiles(JobLink link, List<ScratchEntry> before, JobMessage.Ended end, String stateAfterFailure)
-            throws IOException {
+    private boolean returnFiles(JobLink link, JobMessage.Ended end, String stateAfterFailure) throws IOException {
+        List<ScratchEntry> before = awaitsSurvivors() ? departure.copy().scratch() : records.takenScratch(departure);
         ScratchReturn.Outcome outcome;
         try (UserAgent agent = context.agentOf(departure.user(), 0)) {
             List<String> roots = end.directories().stream()
@@ -258,14 +282,13 @@ final class StubLink {
     private void report(String state, String bytes) {
         String text = PlainText.ofBytes(bytes);
         LOG.warn(LogEvent.FILE_ERROR, "job {} has ended; {}", jobId, text);
+        store(departure.copy().with(new ReturnState(state, context.self(), text)));
         try {
-            records.store(departure.with(
-                    departure.job(), departure.copy().with(new ReturnState(state, context.self(), text))));
             if (!departure.copy().errorFile().isEmpty()) {
                 appendToErrorFile(
                         ("fulcrum: job " + jobId + " has ended; " + text + "\n").getBytes(StandardCharsets.UTF_8));
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LOG.warn(LogEvent.FILE_ERROR, "cannot report this to the owner of job {}: {}", jobId, e.getMessage());
         }
     }

@@ -30,7 +30,7 @@ public final class CheckpointDraft implements AutoCloseable {
         try {
             number = directory.checkpointFiles().nextNumber(epoch);
             image = directory.write(number, bufferBytes, _ -> {});
-            pages = new ImageDirectory(secondAgent, directory.path()).writePages(number, bufferBytes);
+            pages = directory.through(secondAgent).writePages(number, bufferBytes);
         } catch (IOException | RuntimeException e) {
             close();
             throw e;

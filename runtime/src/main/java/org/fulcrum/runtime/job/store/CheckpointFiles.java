@@ -53,10 +53,10 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
         Kernel.check(result == -Errno.EEXIST ? 0 : result, "creating " + logDirectory());
     }
 
-    /** Returns the numbers of the undo logs, ascending. */
+    /** Returns the numbers of the undo logs, ascending. Throws if their directory cannot be read. */
     public List<Long> logs() {
         Optional<FileStatus> unusedRefresh = FileStatus.fromServer(agent, logDirectory());
-        return agent.list(logDirectory()).stream()
+        return agent.listExisting(logDirectory(), Integer.MAX_VALUE).stream()
                 .map(FileCalls::name)
                 .filter(name -> name.matches("[0-9]{1,18}"))
                 .map(Long::valueOf)

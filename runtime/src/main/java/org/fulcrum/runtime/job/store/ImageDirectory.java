@@ -18,6 +18,7 @@ import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.security.SealKeys;
 
 /**
@@ -39,10 +40,17 @@ public final class ImageDirectory {
 
     private final UserAgent agent;
     private final String path;
+    private final StoreMarker marker;
 
-    ImageDirectory(UserAgent agent, String path) {
+    ImageDirectory(UserAgent agent, String path, StoreMarker marker) {
+        this.marker = marker;
         this.agent = agent;
         this.path = path;
+    }
+
+    /** Returns the same directory for another agent. */
+    ImageDirectory through(UserAgent other) {
+        return new ImageDirectory(other, path, marker);
     }
 
     /** Returns the absolute path of the directory. */
@@ -58,8 +66,9 @@ public final class ImageDirectory {
         return path + "/" + name;
     }
 
-    /** Creates the directory with the lease of a draft. */
+    /** Creates the directory with the lease of a draft. The caller must have checked that the storage is shared. */
     public void create() {
+        marker.create(agent);
         create(ImageLease.DRAFT);
     }
 
@@ -141,12 +150,23 @@ public final class ImageDirectory {
         }
     }
 
-    /** The status makes NFS drop an old listing. */
+    /** Returns no names only if the directory is certainly gone or empty. The status makes NFS drop an old listing. */
     List<String> names() {
-        return FileStatus.fromServer(agent, path).stream()
-                .flatMap(_ -> agent.list(path, MAX_ENTRIES).stream())
-                .map(FileCalls::name)
-                .toList();
+        Optional<FileStatus> unusedRefresh = FileStatus.fromServer(agent, path);
+        try {
+            return agent.listExisting(path, MAX_ENTRIES).stream()
+                    .map(FileCalls::name)
+                    .toList();
+        } catch (KernelException e) {
+            // NFS reports ESTALE for a directory that another node has just removed.
+            if (e.errno() != Errno.ENOENT && agent.call(Nr.ACCESS, path, 0) != -Errno.ENOENT) {
+                throw e;
+            }
+            if (!marker.exists(agent)) {
+                throw new IllegalStateException(marker.absence(), e);
+            }
+            return List.of();
+        }
     }
 
     /** Returns the lease, which another node may change at any time. */

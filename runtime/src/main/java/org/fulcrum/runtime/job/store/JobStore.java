@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
@@ -30,9 +32,12 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.agent.WatchedThread;
+import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.platform.JobUser;
 import org.fulcrum.runtime.security.SealKeys;
@@ -49,9 +54,18 @@ public final class JobStore {
     private static final int MAX_FILES = 100;
     private static final int ALL_MAY_CREATE = 01777;
 
+    /** With less room, even the checkpoint of a small script may fail. */
+    private static final long MIN_FREE_BYTES = 8 << 20;
+
+    private static final long MIN_FREE_ENTRIES = 16;
+
+    /** The errors of open(2) for a name that is missing, or is a file of the wrong kind. */
+    private static final Set<Integer> NO_SUCH_FILE = Set.of(Errno.ENOENT, Errno.ENOTDIR, Errno.ELOOP, Errno.ENXIO);
+
     private final Path directory;
     private final SealKeys.Source keys;
     private final Rules rules;
+    private final StoreMarker marker;
 
     /** A thread that waits for a file server cannot be ended, so the number of these threads is limited. */
     private final Semaphore readers = new Semaphore(MAX_READERS);
@@ -65,15 +79,23 @@ public final class JobStore {
     public record Rules(Duration lease, long copyLimitBytes) {
         /** The defaults of both keys. */
         public static final Rules DEFAULT = new Rules(Duration.ofMinutes(2), 1L << 30);
-    }
 
-    /** Prepares the use of a directory with the default rules. Does not access it. */
-    public JobStore(Path directory, SealKeys.Source keys) {
-        this(directory, keys, Rules.DEFAULT);
+        /**
+         * Returns a warning if protected jobs can end during the recovery of a file server. An outage may begin a sixth
+         * of the lease after the last renewal.
+         */
+        Optional<String> warningFor(Duration recovery) {
+            Duration needed = recovery.multipliedBy(6).dividedBy(5);
+            return Optional.of(
+                            "the file system of the checkpoint directory can take %d s to recover from a failover, which would end all protected jobs; checkpoint.lease is %d s, but needs more than %d s"
+                                    .formatted(recovery.toSeconds(), lease.toSeconds(), needed.toSeconds()))
+                    .filter(_ -> lease.compareTo(needed) <= 0);
+        }
     }
 
     /** Prepares the use of a directory. Does not access it. */
-    public JobStore(Path directory, SealKeys.Source keys, Rules rules) {
+    public JobStore(Path directory, SealKeys.Source keys, Rules rules, Path stateDirectory) {
+        marker = new StoreMarker(directory, stateDirectory);
         this.directory = directory;
         this.keys = keys;
         this.rules = rules;
@@ -96,16 +118,14 @@ public final class JobStore {
 
     /** Returns the directory of one image, which may not exist yet. The agent must have the mounts of the node. */
     public ImageDirectory open(UserAgent agent, String name) {
-        return new ImageDirectory(agent, directory + "/" + name);
+        return new ImageDirectory(agent, directory + "/" + name, marker);
     }
 
     /** Returns why the directory is not as it must be. Waits at most 10 s. */
     public Optional<String> problem() {
         try {
             SealKeys unusedKeys = keys();
-            return withTimeout(() -> FileStatus.of(RUNTIME, directory + "/.")
-                            .filter(status -> (status.mode() & ALL_MAY_CREATE) == ALL_MAY_CREATE)
-                            .isPresent()
+            return withTimeout(() -> isOpenToAll()
                     ? Optional.empty()
                     : Optional.of(directory + " must be a directory with the mode 1777; run `install -d -m 1777 "
                             + directory + "`"));
@@ -114,17 +134,70 @@ public final class JobStore {
         }
     }
 
-    /** Returns the entries of one job, or all entries if the id is empty. Waits at most 10 s. */
+    private boolean isOpenToAll() {
+        return FileStatus.of(RUNTIME, directory + "/.")
+                .filter(status -> (status.mode() & ALL_MAY_CREATE) == ALL_MAY_CREATE)
+                .isPresent();
+    }
+
+    /** Returns why no job can be stored: a {@link #problem}, or a full file system. Waits at most 20 s. */
+    public Optional<String> writeProblem() {
+        return problem().or(() -> {
+            try {
+                return withTimeout(() -> FileCalls.roomIn(RUNTIME, directory.toString()))
+                        .filter(room -> room.bytes() < MIN_FREE_BYTES || room.entries() < MIN_FREE_ENTRIES)
+                        .map(_ -> "the checkpoint directory " + directory
+                                + " is full, so checkpoints and hibernations fail");
+            } catch (IOException e) {
+                return Optional.of(Failures.describe(e));
+            }
+        });
+    }
+
+    /** Returns a warning if the lease is too short for the file system. Waits at most 10 s. */
+    public Optional<String> leaseWarning() throws IOException {
+        return rules.warningFor(withTimeout(() -> FileCalls.recoveryTime(RUNTIME, directory.toString())));
+    }
+
+    /**
+     * Returns the entries of one job, or all entries if the id is empty. Waits at most 10 s. An error in one entry
+     * makes only that entry {@link StoreEntry#isUnreadable unreadable}.
+     *
+     * @throws IOException if the directory cannot be read, or may not be mounted
+     */
     public List<StoreEntry> list(String jobId) throws IOException {
         return withTimeout(() -> {
-            List<StoreEntry> entries = new ArrayList<>();
-            for (String name : namesIn(directory, MAX_ENTRIES, jobId.isEmpty() ? "j-" : jobId + "-")) {
-                if (ENTRY_NAME.matcher(name).matches()) {
-                    read(name).ifPresent(entries::add);
-                }
-            }
+            requireMounted();
+            List<StoreEntry> entries = readAll(jobId.isEmpty() ? "j-" : jobId + "-");
+            requireMounted();
             return entries;
         });
+    }
+
+    /** A directory of release 0.3 has no marker. A sealed label proves the mount as well. */
+    private void requireMounted() throws IOException {
+        if (!marker.exists(RUNTIME)) {
+            boolean isFirstUse = !marker.isRemembered() && isOpenToAll();
+            if (!isFirstUse
+                    && readAll("j-").stream().allMatch(entry -> entry.label().isEmpty())) {
+                throw new IOException(marker.absence());
+            }
+            marker.create(RUNTIME);
+        } else {
+            marker.remember();
+        }
+    }
+
+    private List<StoreEntry> readAll(String prefix) throws IOException {
+        List<StoreEntry> entries = new ArrayList<>();
+        for (String name : namesIn(directory, MAX_ENTRIES, prefix)) {
+            if (ENTRY_NAME.matcher(name).matches()) {
+                Optional<StoreEntry> entry = read(name);
+                // NFS reports ESTALE for a file that another node has just replaced or removed.
+                (entry.filter(StoreEntry::isUnreadable).isPresent() ? read(name) : entry).ifPresent(entries::add);
+            }
+        }
+        return entries;
     }
 
     private <T> T withTimeout(WatchedThread.Work<T> work) throws IOException {
@@ -172,15 +245,22 @@ public final class JobStore {
         SealKeys known = keys();
         try (DescriptorPool pool = new DescriptorPool()) {
             int fd = pool.add((int) RUNTIME.call(Nr.OPEN, directory + "/" + name, O_DIRECTORY_CLOEXEC | O_NOFOLLOW));
-            if (fd < 0) {
+            if (NO_SUCH_FILE.contains(-fd)) {
                 return Optional.empty();
             }
-            FileStatus status = FileStatus.of(fd);
-            JobUser owner = new JobUser(status.uid(), status.gid(), List.of());
-            long millis = TimeUnit.NANOSECONDS.toMillis(status.modifiedNanos());
+            Optional<FileStatus> status = fd < 0
+                    ? FileStatus.of(RUNTIME, directory + "/" + name)
+                    : FileStatus.ofTarget("/proc/self/fd/" + fd);
+            JobUser owner = status.map(found -> new JobUser(found.uid(), found.gid(), List.of()))
+                    .orElse(StoreEntry.UNKNOWN_OWNER);
+            long millis = TimeUnit.NANOSECONDS.toMillis(
+                    status.map(FileStatus::modifiedNanos).orElse(0L));
             List<String> files = List.of();
+            boolean isListed = false;
             try {
+                Kernel.check(fd >= 0 && status.isEmpty() ? -Errno.EIO : fd, "its directory cannot be opened");
                 files = namesIn(Path.of("/proc/self/fd/" + fd), MAX_FILES, "");
+                isListed = true;
                 Labels.Opened label = Labels.open(
                         readLabel(pool.add((int) RUNTIME.call(
                                 Nr.OPENAT, fd, ImageDirectory.LABEL, O_NONBLOCK_CLOEXEC | O_NOFOLLOW | O_NOCTTY))),
@@ -192,25 +272,26 @@ public final class JobStore {
                     throw new IOException("its directory belongs to another user");
                 }
                 return Optional.of(
-                        new StoreEntry(name, owner, millis, files, Optional.of(label.job()), "", label.keyId()));
-            } catch (IOException e) {
-                return Optional.of(
-                        new StoreEntry(name, owner, millis, files, Optional.empty(), Failures.describe(e), ""));
+                        new StoreEntry(name, owner, millis, files, Optional.of(label.job()), "", label.keyId(), false));
+            } catch (IOException | KernelException e) {
+                boolean isUnreadable = !isListed || e instanceof KernelException;
+                return Optional.of(new StoreEntry(
+                        name, owner, millis, files, Optional.empty(), Failures.describe(e), "", isUnreadable));
             }
         }
     }
 
+    /** Throws {@link IOException} if there is no label, and {@link KernelException} if an error hides the label. */
     private static byte[] readLabel(int fd) throws IOException {
-        if (fd < 0) {
+        if (NO_SUCH_FILE.contains(-fd)) {
             throw new IOException("its label cannot be opened: " + Errno.name(-fd));
         }
-        ByteBuffer bytes =
-                struct((int) Math.min(Labels.MAX_BYTES, FileStatus.of(fd).size()));
-        long got = RUNTIME.call(Nr.PREAD64, fd, bytes, bytes.capacity(), 0);
-        if (got < 0) {
-            throw new IOException("its label cannot be read: " + Errno.name((int) -got));
+        FileStatus status = FileStatus.of((int) Kernel.check(fd, "its label cannot be opened"));
+        if (status.type() != S_IFREG) {
+            throw new IOException("its label is no regular file");
         }
-        return head(bytes, (int) got);
+        ByteBuffer bytes = struct((int) Math.min(Labels.MAX_BYTES, status.size()));
+        return head(bytes, RUNTIME.require("its label cannot be read", Nr.PREAD64, fd, bytes, bytes.capacity(), 0));
     }
 
     /**

@@ -2,7 +2,9 @@ package org.fulcrum.runtime.job.store;
 
 import java.util.List;
 import java.util.Optional;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.platform.JobUser;
 
 /**
@@ -13,6 +15,7 @@ import org.fulcrum.runtime.platform.JobUser;
  * @param files the names in the directory
  * @param problem why the label cannot be used; empty if it can
  * @param keyId the id of the key under which the label is sealed
+ * @param isUnreadable whether an error has hidden the lease or the label, so that the entry may be an intact job
  */
 public record StoreEntry(
         String name,
@@ -21,7 +24,31 @@ public record StoreEntry(
         List<String> files,
         Optional<StoredJob> label,
         String problem,
-        String keyId) {
+        String keyId,
+        boolean isUnreadable) {
+    /** The owner of an entry whose status cannot be read. */
+    static final JobUser UNKNOWN_OWNER = new JobUser(-1, -1, List.of());
+
+    /** Throws if one of some entries is unreadable, so that the caller does not take a job for absent. */
+    public static void requireReadable(List<StoreEntry> entries) throws OperatorException {
+        Optional<StoreEntry> unreadable =
+                entries.stream().filter(StoreEntry::isUnreadable).findFirst();
+        if (unreadable.isPresent()) {
+            throw new OperatorException(
+                    Obstacle.STORAGE.code(), unreadable.get().describeProblem());
+        }
+    }
+
+    /** Returns a line about an entry without a label. */
+    public String describeProblem() {
+        return "job " + jobId() + " cannot resume, because " + problem;
+    }
+
+    /** Returns false if the entry certainly belongs to another user. */
+    public boolean mayBelongTo(int uid) {
+        return user().uid() == uid || owner.equals(UNKNOWN_OWNER);
+    }
+
     /** Returns the id of the job. */
     public String jobId() {
         return name.substring(0, name.lastIndexOf('-'));
@@ -46,7 +73,7 @@ public record StoreEntry(
 
     /** Returns whether the old home has not finished its work here. */
     public boolean isUnconfirmed() {
-        return files.contains(ImageDirectory.UNCONFIRMED) || lease().isEmpty();
+        return files.contains(ImageDirectory.UNCONFIRMED) || lease().isEmpty() && !isUnreadable;
     }
 
     /** Returns whether the entry is the usable checkpoint of a job that ran when its lease was last renewed. */

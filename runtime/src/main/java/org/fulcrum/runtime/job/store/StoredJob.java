@@ -18,6 +18,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param release the release that has written the image; only for people
  * @param checkpoint one element if the job may have run since the image was written
  * @param pageFiles the files that have the rest of the image, oldest first
+ * @param restartWarnings what the job misses of its local files after a restart; only for people
  */
 public record StoredJob(
         @Numbered(1) Job job,
@@ -33,7 +34,8 @@ public record StoredJob(
         @Numbered(value = 11, optional = true) String release,
         @Numbered(12) Seal seal,
         @Numbered(13) List<Checkpoint> checkpoint,
-        @Numbered(14) List<PageFile> pageFiles) {
+        @Numbered(14) List<PageFile> pageFiles,
+        @Numbered(value = 15, optional = true) List<String> restartWarnings) {
 
     /** A file with pages and copied files, which the images of several checkpoints can use. */
     public record PageFile(
@@ -83,7 +85,8 @@ public record StoredJob(
                 release,
                 seal,
                 List.of(facts),
-                pageFiles);
+                pageFiles,
+                restartWarnings);
     }
 
     /** The {@link ProcessTerms} of the job. */

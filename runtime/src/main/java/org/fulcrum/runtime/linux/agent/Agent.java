@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
@@ -47,22 +48,32 @@ public final class Agent implements SystemCalls, AutoCloseable {
     private static final int ORDER_FILTER = -7;
     private static final int ORDER_GUARD = -8;
 
-    /** Timeout for one call. A file server may not answer, and the job may be frozen meanwhile. */
-    private static final long TIMEOUT_SECONDS = 60;
+    /** Min timeout for one call. A file server may not answer, and the job may be frozen meanwhile. */
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(60);
 
     private final NativeMemory message = new NativeMemory(HEAD_BYTES + DATA_BYTES);
     private final int socket;
     private final int pidfd;
+    private final Duration timeout;
     private long dataAddress;
     private boolean closed;
 
-    /** The unpacked programs {@code fulcrum-job} and {@code fulcrum-keeper}. */
-    public record Programs(Path job, Path keeper) {
+    /**
+     * The unpacked programs {@code fulcrum-job} and {@code fulcrum-keeper}, and the timeout for one call of their
+     * agents.
+     */
+    public record Programs(Path job, Path keeper, Duration timeout) {
         /** Unpacks both programs into a directory. */
         public static Programs unpack(Path directory) throws IOException {
             return new Programs(
                     NativePrograms.unpack("fulcrum-job", directory),
-                    NativePrograms.unpack("fulcrum-keeper", directory));
+                    NativePrograms.unpack("fulcrum-keeper", directory),
+                    MIN_TIMEOUT);
+        }
+
+        /** Returns the programs for agents that wait through an outage of a file server, and for at least 60 s. */
+        public Programs outlasting(Duration outage) {
+            return new Programs(job, keeper, outage.compareTo(MIN_TIMEOUT) > 0 ? outage : MIN_TIMEOUT);
         }
     }
 
@@ -71,12 +82,13 @@ public final class Agent implements SystemCalls, AutoCloseable {
         int with(int socket) throws IOException;
     }
 
-    private Agent(Start start) {
+    private Agent(Duration timeout, Start start) {
+        this.timeout = timeout;
         ByteBuffer ends = ints(0, 0);
         RUNTIME.require("socketpair", Nr.SOCKETPAIR, AF_UNIX, SOCK_SEQPACKET_CLOEXEC, 0, ends);
         socket = ends.getInt(0);
         try {
-            RUNTIME.call(Nr.SETSOCKOPT, socket, SOL_SOCKET, SO_RCVTIMEO, longs(TIMEOUT_SECONDS, 0), 2 * Long.BYTES);
+            RUNTIME.call(Nr.SETSOCKOPT, socket, SOL_SOCKET, SO_RCVTIMEO, longs(timeout.toSeconds(), 0), 2 * Long.BYTES);
             pidfd = start.with(ends.getInt(Integer.BYTES));
         } catch (IOException | RuntimeException e) {
             Descriptors.close(socket);
@@ -89,8 +101,11 @@ public final class Agent implements SystemCalls, AutoCloseable {
     /** Starts an agent with the rights of root. */
     public static Agent start(Programs programs) {
         String runtime = Long.toString(ProcessHandle.current().pid());
-        Agent agent = new Agent(end -> Descriptors.pidfd(JobUnits.start(
-                programs.job(), List.of(programs.keeper().toString(), "agent", runtime, Integer.toString(end)))));
+        Agent agent = new Agent(
+                programs.timeout(),
+                end -> Descriptors.pidfd(JobUnits.start(
+                        programs.job(),
+                        List.of(programs.keeper().toString(), "agent", runtime, Integer.toString(end)))));
         agent.dataAddress = agent.call(ORDER_ADDRESS);
         return agent;
     }
@@ -102,7 +117,7 @@ public final class Agent implements SystemCalls, AutoCloseable {
      * @param pid pid of the child in this agent's namespace; 0 for any
      */
     public Agent fork(long flags, int pid, int exitSignal) {
-        Agent child = new Agent(end -> {
+        Agent child = new Agent(timeout, end -> {
             int given = give(end);
             long created = call(ORDER_FORK, flags, pid, exitSignal, given);
             call(Nr.CLOSE, given);
@@ -171,7 +186,8 @@ public final class Agent implements SystemCalls, AutoCloseable {
         if (bytes != (long) HEAD_BYTES + packed.data().length) {
             Kernel.call(Nr.PIDFD_SEND_SIGNAL, pidfd, SIGKILL, 0, 0); // ends most waits for a file server
             close();
-            throw new IllegalStateException("an agent was killed, or has not answered for " + TIMEOUT_SECONDS + " s");
+            throw new IllegalStateException(
+                    "an agent was killed, or has not answered for " + timeout.toSeconds() + " s");
         }
         packed.takeResults(message.get(HEAD_BYTES, packed.data().length));
         return message.getLong(0);

@@ -17,8 +17,10 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Errno;
@@ -37,11 +39,13 @@ public final class FileCalls {
     private static final int STATFS_FLAGS = 80;
     private static final long NFS_MAGIC = 0x6969;
     private static final long FUSE_MAGIC = 0x6573_5546;
+    private static final long BEEGFS_MAGIC = 0x1983_0326;
+    private static final long LUSTRE_MAGIC = 0x0bd0_0bd0;
     private static final int COMPARED_BYTES = 128 << 10;
 
     /** NFS, Lustre, GPFS, BeeGFS, Ceph, PanFS and SMB. */
     private static final Set<Long> NETWORK_MAGICS =
-            Set.of(NFS_MAGIC, 0x0bd0_0bd0L, 0x4750_4653L, 0x1983_0326L, 0x00c3_6400L, 0xaad7_aaeaL, 0xfe53_4d42L);
+            Set.of(NFS_MAGIC, LUSTRE_MAGIC, 0x4750_4653L, BEEGFS_MAGIC, 0x00c3_6400L, 0xaad7_aaeaL, 0xfe53_4d42L);
 
     private FileCalls() {}
 
@@ -91,11 +95,24 @@ public final class FileCalls {
         return RUNTIME.call(Nr.FSTATFS, fd, system) == 0 && system.getLong(0) == magic;
     }
 
-    /** Returns whether a path is on NFS or FUSE, whose clients may show what another node has already changed. */
+    /**
+     * Returns whether a path is on NFS, FUSE or BeeGFS. Their clients may show what another node has already changed,
+     * and may send old writes after an outage.
+     */
     public static boolean mayBeStale(SystemCalls calls, String path) {
         ByteBuffer system = struct(STATFS_BYTES);
         return calls.call(Nr.STATFS, path, system) == 0
-                && (system.getLong(0) == NFS_MAGIC || system.getLong(0) == FUSE_MAGIC);
+                && Set.of(NFS_MAGIC, FUSE_MAGIC, BEEGFS_MAGIC).contains(system.getLong(0));
+    }
+
+    /**
+     * Returns for how long the clients of a path's file system may wait after a restart of a server, with default
+     * settings. That is the recovery window of Lustre, the grace period of NFS, and 0 for others.
+     */
+    public static Duration recoveryTime(SystemCalls calls, String path) {
+        ByteBuffer system = struct(STATFS_BYTES);
+        calls.call(Nr.STATFS, path, system);
+        return Duration.ofSeconds(Map.of(LUSTRE_MAGIC, 900, NFS_MAGIC, 90).getOrDefault(system.getLong(0), 0));
     }
 
     /** Returns MS_NOEXEC if a path is mounted with this flag, else 0. */

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.linux.agent;
 
+import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
+import static org.fulcrum.runtime.abi.OpenFlags.AT_REMOVEDIR;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
@@ -18,8 +20,8 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -32,6 +34,11 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
     private static final int LISTING_BYTES = 16 << 10;
     private static final int ENTRY_LENGTH = 16;
     private static final int ENTRY_NAME = 19;
+    private static final int MAX_REMOVED_LEVELS = 500;
+
+    /** The errors that say something about a path itself, and not about its storage. */
+    private static final Set<Integer> NO_READABLE_DIRECTORY =
+            Set.of(Errno.ENOENT, Errno.ENOTDIR, Errno.ELOOP, Errno.EACCES, Errno.EPERM);
 
     private final Agent agent;
     private final JobUser user;
@@ -187,47 +194,83 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
         return text.toString();
     }
 
-    /** Returns the paths of the entries of a directory, sorted. Empty if {@link #tryRead} cannot open it. */
+    /**
+     * Returns the paths of the entries of a directory, sorted. Empty if the path is no directory, or is closed to the
+     * user. An error of the storage throws {@link KernelException}.
+     */
     public List<String> list(String directory) {
         return list(directory, Integer.MAX_VALUE);
     }
 
     /** Like {@link #list(String)}, but stops reading when it has at least {@code enough} entries. */
     public List<String> list(String directory, int enough) {
-        List<String> paths = new ArrayList<>();
-        try (DescriptorPool pool = new DescriptorPool()) {
-            long own = call(Nr.OPEN, directory, O_DIRECTORY | O_NOFOLLOW);
-            SystemCalls reader = own == -Errno.EACCES ? RUNTIME : this;
-            long fd = own == -Errno.EACCES ? pool.add(tryRead(directory, O_DIRECTORY)) : own;
-            ByteBuffer listing = struct(LISTING_BYTES);
-            long bytes;
-            // The listing of a directory that another process removes ends with ENOENT.
-            while (fd >= 0
-                    && paths.size() < enough
-                    && (bytes = reader.call(Nr.GETDENTS64, fd, listing, LISTING_BYTES)) != -Errno.ENOENT
-                    && Kernel.check(bytes, "listing " + directory) > 0) {
-                for (int at = 0; at < bytes; at += listing.getChar(at + ENTRY_LENGTH)) {
-                    String name = SystemCalls.text(listing, at + ENTRY_NAME);
-                    if (!name.equals(".") && !name.equals("..")) {
-                        paths.add(directory + "/" + name);
-                    }
-                }
+        try {
+            return listExisting(directory, enough);
+        } catch (KernelException e) {
+            if (NO_READABLE_DIRECTORY.contains(e.errno())) {
+                return List.of();
             }
-            call(Nr.CLOSE, own);
+            throw e;
         }
-        Collections.sort(paths);
-        return paths;
     }
 
-    /** Removes a file, or a directory with all its entries, as far as the user may. */
-    public void removeTree(String path) {
-        if (FileStatus.of(this, path).filter(status -> status.type() == S_IFDIR).isPresent()) {
-            call(Nr.CHMOD, path, 0700);
-            list(path).forEach(this::removeTree);
-            call(Nr.RMDIR, path);
-        } else {
-            call(Nr.UNLINK, path);
+    /** Like {@link #list(String, int)}, but throws {@link KernelException} whenever the directory cannot be read. */
+    public List<String> listExisting(String directory, int enough) {
+        long own = call(Nr.OPEN, directory, O_DIRECTORY | O_NOFOLLOW);
+        try (DescriptorPool pool = new DescriptorPool()) {
+            long fd = own == -Errno.EACCES ? pool.add(tryRead(directory, O_DIRECTORY)) : own;
+            List<String> names = new ArrayList<>();
+            Kernel.check(
+                    fd < 0 ? fd : readNames(fd == own ? this : RUNTIME, fd, enough, names), "listing " + directory);
+            return names.stream().sorted().map(name -> directory + "/" + name).toList();
+        } finally {
+            call(Nr.CLOSE, own);
         }
+    }
+
+    /** Adds the names in an open directory to a list. Returns a negative errno after a failure. */
+    private static long readNames(SystemCalls reader, long fd, int enough, List<String> names) {
+        ByteBuffer listing = struct(LISTING_BYTES);
+        long bytes = 0;
+        while (names.size() < enough && (bytes = reader.call(Nr.GETDENTS64, fd, listing, LISTING_BYTES)) > 0) {
+            for (int at = 0; at < bytes; at += listing.getChar(at + ENTRY_LENGTH)) {
+                String name = SystemCalls.text(listing, at + ENTRY_NAME);
+                if (!name.equals(".") && !name.equals("..")) {
+                    names.add(name);
+                }
+            }
+        }
+        return bytes;
+    }
+
+    /** Removes a file, or a directory with all its entries, as far as the user may. Follows no link below the path. */
+    public void removeTree(String path) {
+        removeAt(AT_FDCWD, path, 0);
+    }
+
+    /** Removes the entries of a directory that the agent has open, whatever path leads to the directory by now. */
+    public void removeEntries(long directory) {
+        removeEntries(directory, 0);
+    }
+
+    private void removeEntries(long directory, int level) {
+        call(Nr.FCHMODAT, ownDescriptors, Long.toString(directory), 0700);
+        long fd = call(Nr.OPENAT, directory, ".", O_DIRECTORY);
+        List<String> names = new ArrayList<>();
+        long unusedError = readNames(this, fd, Integer.MAX_VALUE, names);
+        call(Nr.CLOSE, fd);
+        names.stream().sorted().forEach(name -> removeAt(directory, name, level + 1));
+    }
+
+    private void removeAt(long parent, String name, int level) {
+        long directory = call(Nr.OPENAT, parent, name, O_PATH | O_DIRECTORY | O_NOFOLLOW);
+        if (directory >= 0) {
+            if (level < MAX_REMOVED_LEVELS) {
+                removeEntries(directory, level);
+            }
+            call(Nr.CLOSE, directory);
+        }
+        call(Nr.UNLINKAT, parent, name, directory < 0 ? 0 : AT_REMOVEDIR);
     }
 
     @Override

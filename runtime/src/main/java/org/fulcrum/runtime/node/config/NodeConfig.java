@@ -175,7 +175,7 @@ public record NodeConfig(
                     throw new IOException(
                             "without a cluster key, stored jobs need checkpoint.key: a file of `fulcrum key new --key FILE`, the same on all nodes");
                 });
-        return checkpointDirectory.map(directory -> new JobStore(directory, keys, checkpointRules));
+        return checkpointDirectory.map(directory -> new JobStore(directory, keys, checkpointRules, stateDirectory));
     }
 
     /** Returns the settings that the control plane needs. */

@@ -15,10 +15,12 @@ import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.config.ProgramDirectory;
+import org.fulcrum.runtime.platform.JobUser;
 
 /** Checks whether a node of root can have parts of jobs with a job network. */
 record JobNetworkCheck(NodeConfig config, Consumer<Diagnosis> results) {
     private static final String CHECK = "job-network";
+    private static final JobUser NOBODY = new JobUser(65_534, 65_534, List.of());
 
     /** The further capabilities that the runtime needs, with their bits. */
     private static final Map<String, Integer> CAPABILITIES =
@@ -31,6 +33,7 @@ record JobNetworkCheck(NodeConfig config, Consumer<Diagnosis> results) {
             reportNoParts("the runtime lacks " + String.join(", ", missing), RightsCheck.CAPABILITIES_FIX);
         } else if (hasFitAddress() && hasKernelFeatures()) {
             results.accept(Diagnosis.ok(CHECK, "this node can have parts of jobs with several nodes"));
+            NetworkExit.program().ifPresent(this::checkExit);
         }
         if (NetworkExit.program().isEmpty()) {
             results.accept(level().of(
@@ -38,6 +41,21 @@ record JobNetworkCheck(NodeConfig config, Consumer<Diagnosis> results) {
                             "without pasta, jobs with a job network reach no other machine"
                                     + (isRequired() ? ", not even Slurm's controller" : ""),
                             "install the package passt"));
+        }
+    }
+
+    private void checkExit(String pasta) {
+        try {
+            PartNetworks.tryExit(
+                    Agent.Programs.unpack(ProgramDirectory.of(config)),
+                    pasta,
+                    NOBODY,
+                    PartNetworks.describe(config.name(), config.bindAddress()));
+        } catch (IOException | RuntimeException e) {
+            results.accept(Level.WARNING.of(
+                    CHECK,
+                    "jobs with a job network reach no other machine: " + Failures.describe(e),
+                    "follow docs/administrators/job-networks.md"));
         }
     }
 

@@ -65,6 +65,9 @@ final class StoreCheck {
                         "copy the same cluster.key, or checkpoint.key, to all nodes"));
             }
         }
+        own.leaseWarnings()
+                .forEach(warning -> results.add(
+                        Level.WARNING.of(CHECK, warning, "raise checkpoint.lease on all nodes, and restart them")));
         if (own.overdue() > 0) {
             results.add(Level.WARNING.of(
                     CHECK,

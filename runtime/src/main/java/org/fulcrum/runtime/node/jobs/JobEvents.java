@@ -178,6 +178,20 @@ public final class JobEvents {
         }
     }
 
+    /** Records that a job has got its guard. Most warnings apply only after a restart. */
+    void protectionBegun(Job job, List<Reason> warnings) {
+        archive.accept(new JobEvent(
+                job,
+                ClusterEvent.Kind.MOVE,
+                ClusterEvent.Result.DONE,
+                Job.CHECKPOINT,
+                "",
+                false,
+                "",
+                warnings.isEmpty() ? "is protected" : "is protected, but may notice a restart",
+                warnings.stream().map(Reason::text).toList()));
+    }
+
     void resolved(JobMoves.OpenMove move, boolean resumes, Caller caller) {
         String text = "was in doubt; the frozen copy is " + (resumes ? "resumed" : "discarded");
         LOG.warn(LogEvent.JOB_RESOLVED, "job {} {} by {}", move.job().id(), text, caller);

@@ -36,8 +36,20 @@ record JobListing(
         Function<String, AwayUsage> usageAway,
         Function<Job, Optional<String>> waits,
         Function<Job, ProtectionState> protections) {
+    /** Selects the running jobs whose checkpoints fail, in place of an id. A node of release 0.3 finds no such job. */
+    static final String UNPROTECTED = "*unprotected";
+
     /** Returns the jobs that a reader may see: the job with this id, or all jobs if the id is empty. */
     List<JobRow> rows(String id, Visibility view) {
+        if (id.equals(UNPROTECTED)) {
+            return registry.running().stream()
+                    .filter(job -> view.seesProgramsOf(job.uid())
+                            && protections.apply(job).problem().isPresent()
+                            && ProcFs.isAlive(job.firstPid(), job.firstStartTicks()))
+                    .map(job -> living(job, Optional.empty(), List.of(), view))
+                    .filter(row -> row.state().equals(JobRow.RUNNING))
+                    .toList();
+        }
         // An arriving job gets its entry before its move ends. So the moves are read first.
         Map<String, JobMoves.OpenMove> open = new HashMap<>();
         moves.openMoves().stream()

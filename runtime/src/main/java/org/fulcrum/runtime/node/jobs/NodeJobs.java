@@ -35,6 +35,7 @@ import org.fulcrum.runtime.remotestart.JobTickets;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.JobSteering;
 import org.fulcrum.runtime.scheduling.NodeDrain;
+import org.fulcrum.runtime.security.Account;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
 
@@ -73,6 +74,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     private final StoredJobs stored;
     private final StoreWatch storeWatch;
     private final ProtectedJobs protection;
+    private final ProtectionStarts protectionStarts;
 
     /** Reads the stored jobs. */
     public NodeJobs(Parts parts, LiveConfig config) {
@@ -94,10 +96,19 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 parts.slurm.watch(),
                 config.current(),
                 () -> config.current().slurm());
+        protectionStarts = new ProtectionStarts(
+                registry,
+                parts.moves,
+                this::stored,
+                slurm.protection(),
+                new UnguardedJobs(config.current().runDirectory()),
+                events,
+                () -> protection().wake());
         protection = new ProtectedJobs(
                 registry,
                 parts.moves,
                 events,
+                protectionStarts,
                 slurm.protection()::checkpointObstacle,
                 () -> storeWatch().checkSoon());
         listing = new JobListing(
@@ -205,7 +216,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     }
 
     public ProtectionStarts protectionStarts() {
-        return new ProtectionStarts(registry, parts.moves, stored, slurm.protection(), protection);
+        return protectionStarts;
     }
 
     public JobEvents events() {
@@ -296,6 +307,14 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 .refusal(job.uid())
                 .or(() -> parts.slurm.homeRefusal().map(cause -> "takes no job now. " + cause))
                 .map(cause -> self + " " + cause);
+    }
+
+    /** The number owns the image on shared storage, so it means the same user on all nodes. */
+    @Override
+    public Job withUserName(Job stored) {
+        return stored.user().equals(Account.unknown(stored.uid()).name())
+                ? stored.withUser(userName(stored.uid()))
+                : stored;
     }
 
     @Override

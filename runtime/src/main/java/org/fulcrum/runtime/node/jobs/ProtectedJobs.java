@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.LogEvent;
@@ -40,6 +41,7 @@ public final class ProtectedJobs implements AutoCloseable {
     private final JobRegistry registry;
     private final JobMoves moves;
     private final JobEvents events;
+    private final ProtectionStarts starts;
     private final Function<Job, Optional<String>> obstacles;
     private final Runnable checkStore;
     private final Map<String, Schedule> schedules = new ConcurrentHashMap<>();
@@ -56,11 +58,13 @@ public final class ProtectedJobs implements AutoCloseable {
             JobRegistry registry,
             JobMoves moves,
             JobEvents events,
+            ProtectionStarts starts,
             Function<Job, Optional<String>> obstacles,
             Runnable checkStore) {
         this.registry = registry;
         this.moves = moves;
         this.events = events;
+        this.starts = starts;
         this.obstacles = obstacles;
         this.checkStore = checkStore;
     }
@@ -69,15 +73,19 @@ public final class ProtectedJobs implements AutoCloseable {
         thread.start();
     }
 
-    /** Follows the arrival of a job. */
+    /** Follows the arrival of a job, and a start without a guard. */
     void wake() {
         LockSupport.unpark(thread);
     }
 
-    /** Notes why a new job runs without a guard. */
-    void noteFailedStart(Job job, String cause) {
-        schedules.put(job.id(), new Schedule(job.epoch(), 0, Long.MAX_VALUE, cause, cause));
-        events.unprotected(job, cause);
+    /** Returns the protection that a job has, or that it may still get. */
+    private Optional<Protection> wantedBy(Job job) {
+        return job.protection().stream()
+                .findFirst()
+                .or(() -> starts.unguarded()
+                        .of(job)
+                        .filter(UnguardedJobs.Request::isRepeated)
+                        .map(UnguardedJobs.Request::wanted));
     }
 
     /** Writes a checkpoint now, and counts the interval from its end. */
@@ -85,20 +93,23 @@ public final class ProtectedJobs implements AutoCloseable {
         MoveResult result = obstacles
                 .apply(job)
                 .<MoveResult>map(cause -> new MoveResult.Refused(List.of(Obstacle.SLURM.blocker(cause))))
+                .or(() -> wantedBy(job).filter(_ -> !job.isProtected()).map(wanted -> starts.protectLate(job, wanted)))
                 .orElseGet(() -> moves.checkpoints().take(job));
         long now = System.currentTimeMillis();
-        job.protection()
-                .forEach(wanted -> schedules.computeIfPresent(
+        wantedBy(job)
+                .ifPresent(wanted -> schedules.computeIfPresent(
                         job.id(),
-                        (_, last) -> new Schedule(
-                                last.epoch,
-                                last.sinceMillis,
-                                now
-                                        + Math.min(
-                                                wanted.intervalMillis(),
-                                                result.succeeded() ? Long.MAX_VALUE : RETRY_MILLIS),
-                                result.succeeded() ? "" : ProtectionState.causeOf(result),
-                                last.reported)));
+                        (_, last) -> last.epoch != job.epoch()
+                                ? last
+                                : new Schedule(
+                                        last.epoch,
+                                        last.sinceMillis,
+                                        now
+                                                + Math.min(
+                                                        wanted.intervalMillis(),
+                                                        result.succeeded() ? Long.MAX_VALUE : RETRY_MILLIS),
+                                        result.succeeded() ? "" : ProtectionState.causeOf(result),
+                                        last.reported)));
         return result;
     }
 
@@ -106,10 +117,12 @@ public final class ProtectedJobs implements AutoCloseable {
         while (!closed) {
             boolean hasWork = true;
             try {
-                List<Job> running = registry.running();
+                starts.unguarded().retain(registry::running);
+                List<Job> running = registry.running().stream()
+                        .filter(job -> wantedBy(job).isPresent())
+                        .toList();
                 schedules.keySet().retainAll(running.stream().map(Job::id).collect(Collectors.toSet()));
                 running.stream()
-                        .filter(Job::isProtected)
                         .sorted(Comparator.comparingLong(job -> scheduleOf(job).dueMillis))
                         .toList()
                         .forEach(this::tend);
@@ -117,7 +130,7 @@ public final class ProtectedJobs implements AutoCloseable {
                 if (hasEnded) {
                     checkStore.run();
                 }
-                hasWork = hasEnded || running.stream().anyMatch(Job::isProtected);
+                hasWork = hasEnded || !running.isEmpty();
             } catch (RuntimeException e) {
                 LOG.error(LogEvent.INTERNAL_ERROR, "checking the protected jobs failed, trying again", e);
             }
@@ -127,11 +140,16 @@ public final class ProtectedJobs implements AutoCloseable {
 
     private Schedule scheduleOf(Job job) {
         long now = System.currentTimeMillis();
+        long delay = job.isProtected()
+                ? firstDelayMillis(job)
+                : Math.min(
+                        RETRY_MILLIS,
+                        wantedBy(job).map(Protection::intervalMillis).orElse(RETRY_MILLIS));
         return schedules.compute(
                 job.id(),
                 (_, last) -> last != null && last.epoch == job.epoch()
                         ? last
-                        : new Schedule(job.epoch(), now, now + firstDelayMillis(job), "", ""));
+                        : new Schedule(job.epoch(), now, now + delay, "", ""));
     }
 
     /**
@@ -147,14 +165,16 @@ public final class ProtectedJobs implements AutoCloseable {
 
     private void tend(Job job) {
         ProtectionState state = stateOf(job);
-        if (state.status().isEmpty()
+        if (job.isProtected() && state.status().isEmpty()
                 || moves.openMoves().stream().anyMatch(move -> move.job().id().equals(job.id()))) {
             return;
         }
         Schedule schedule = scheduleOf(job);
-        report(job, schedule, state);
+        if (job.isProtected()) {
+            report(job, schedule, state);
+        }
         boolean isDue = System.currentTimeMillis() >= schedule.dueMillis
-                || state.latestMillis() == 0 && schedule.failure.isEmpty();
+                || state.latestMillis() == 0 && state.failure().isEmpty();
         if (isDue && inFlight.size() < MAX_IN_FLIGHT && inFlight.add(job.id())) {
             Thread.ofPlatform().daemon().name("checkpoint " + job.id()).start(() -> {
                 try {
@@ -189,6 +209,8 @@ public final class ProtectedJobs implements AutoCloseable {
                 Optional.ofNullable(schedules.get(job.id()))
                         .filter(schedule -> schedule.epoch == job.epoch())
                         .map(Schedule::failure)
+                        .filter(failure -> !failure.isEmpty())
+                        .or(() -> starts.unguarded().of(job).map(UnguardedJobs.Request::cause))
                         .orElse(""));
     }
 

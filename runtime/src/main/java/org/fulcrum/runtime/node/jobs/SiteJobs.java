@@ -145,6 +145,11 @@ public record SiteJobs(Membership membership) {
                 .furtherParts(first);
     }
 
+    /** Returns the running jobs that have asked for protection, and whose checkpoints fail. */
+    public List<JobRow> unprotected(Caller caller) {
+        return surveyPresent(JobListing.UNPROTECTED, caller).rows();
+    }
+
     /** Asks only the nodes that have sent news just now, and so does not wait for a node that has died. */
     JobSurvey surveyPresent(String id, Caller caller) {
         return survey(presentNodes().toList(), id, caller);
@@ -168,7 +173,7 @@ public record SiteJobs(Membership membership) {
                             pending.put(node, requests().askAboutJobs(node, new JobRequest.ListJobs(id), caller)));
             long startNanos = System.nanoTime();
             while (!pending.isEmpty()
-                    && (id.isEmpty() || !hasRunningJob(rows))
+                    && !hasRunningJob(rows, id)
                     && (System.nanoTime() - startNanos < SILENT_TIMEOUT_NANOS
                             || (isLastSearch && rows.isEmpty())
                             || presentNodes().anyMatch(pending::containsKey))) {
@@ -190,8 +195,8 @@ public record SiteJobs(Membership membership) {
                 names.stream().filter(node -> !answered.contains(node)).toList());
     }
 
-    private static boolean hasRunningJob(List<JobRow> rows) {
-        return rows.stream().anyMatch(row -> row.state().equals(JobRow.RUNNING));
+    private static boolean hasRunningJob(List<JobRow> rows, String id) {
+        return rows.stream().anyMatch(row -> row.id().equals(id) && row.state().equals(JobRow.RUNNING));
     }
 
     /** Returns whether this node does the work for stored jobs that only one node of the site must do. */

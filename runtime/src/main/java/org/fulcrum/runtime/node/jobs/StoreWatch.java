@@ -19,6 +19,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.core.residency.LeaseExpiry;
+import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
@@ -70,7 +71,7 @@ public final class StoreWatch implements AutoCloseable {
     private volatile List<StoreEntry> forConsoles = List.of();
     private volatile boolean isWanted = true;
     private volatile boolean closed;
-    private String lastFailure = "";
+    private volatile String lastFailure = "";
     private long lastWorkNanos;
 
     /** The stored jobs by their ids, with the times at which they were stored. */
@@ -95,6 +96,14 @@ public final class StoreWatch implements AutoCloseable {
         isWanted = true;
         Listing listing = latest;
         return listing.millisByJob.containsKey(jobId) && System.nanoTime() - listing.atNanos < FRESH.toNanos();
+    }
+
+    /** Returns why this node cannot use the checkpoint directory. Waits at most 20 s. */
+    public Optional<String> problem() {
+        isWanted = true;
+        return jobs.store()
+                .flatMap(JobStore::writeProblem)
+                .or(() -> Optional.of(lastFailure).filter(text -> !text.isEmpty()));
     }
 
     /** Asks for a new listing soon. */
@@ -123,7 +132,7 @@ public final class StoreWatch implements AutoCloseable {
             long startNanos = System.nanoTime();
             try {
                 boolean isFirst = jobs.site().isFirstStoringNode();
-                if (isFirst || isWanted || startNanos - latest.atNanos >= SLOW.toNanos()) {
+                if (isFirst || isWanted || !lastFailure.isEmpty() || startNanos - latest.atNanos >= SLOW.toNanos()) {
                     isWanted = false;
                     check(isFirst);
                 }

@@ -65,10 +65,20 @@ record StoredJobs(
     private static final int MAX_PROBLEMS = 20;
     private static final Logger LOG = LoggerFactory.getLogger(StoredJobs.class);
 
-    /** Returns the entries of one job, or all entries if the id is empty. */
+    /**
+     * Returns the entries of one job, or all entries if the id is empty. Throws if an unreadable entry may hide that
+     * one job.
+     */
     List<StoreEntry> entries(String id) throws OperatorException {
         try {
-            return store.isEmpty() ? List.of() : store.get().list(id);
+            List<StoreEntry> entries = store.isEmpty() ? List.of() : store.get().list(id);
+            if (!id.isEmpty()
+                    && entries.stream()
+                            .noneMatch(entry -> entry.isCheckpoint()
+                                    || entry.isJob() && entry.label().isPresent())) {
+                StoreEntry.requireReadable(entries);
+            }
+            return entries;
         } catch (IOException e) {
             throw new OperatorException(Obstacle.STORAGE.code(), Failures.describe(e));
         }
@@ -390,9 +400,11 @@ record StoredJobs(
 
     StoreReport check(boolean reseals) {
         if (store.isEmpty()) {
-            return new StoreReport(self, "", "", List.of(), 0, 0, 0);
+            return new StoreReport(self, "", "", List.of(), 0, 0, 0, List.of());
         }
-        List<String> problems = new ArrayList<>(store.get().problem().stream().toList());
+        List<String> problems =
+                new ArrayList<>((reseals ? store.get().problem() : store.get().writeProblem())
+                        .stream().toList());
         String directory = store.get().directory().toString();
         try {
             if (reseals) {
@@ -401,21 +413,35 @@ record StoredJobs(
             SealKeys keys = store.get().keys();
             List<StoreEntry> entries = store.get().list("");
             List<StoreEntry> jobs = entries.stream().filter(StoreEntry::isJob).toList();
-            jobs.stream()
-                    .filter(entry -> entry.label().isEmpty())
+            entries.stream()
+                    .filter(entry -> entry.isUnreadable()
+                            || entry.isJob() && entry.label().isEmpty())
                     .limit(MAX_PROBLEMS)
-                    .forEach(entry ->
-                            problems.add("job " + entry.jobId() + " cannot resume, because " + entry.problem()));
+                    .forEach(entry -> problems.add(entry.describeProblem()));
             long unsealed = entries.stream()
                     .filter(entry -> keys.retiring()
                             .filter(key -> key.id().equals(entry.keyId()))
                             .isPresent())
                     .count();
-            return new StoreReport(self, directory, keys.fingerprint(), problems, jobs.size(), (int) unsealed, (int)
-                    jobs.stream().filter(StoredJobs::isOverdue).count());
+            return new StoreReport(
+                    self,
+                    directory,
+                    keys.fingerprint(),
+                    problems,
+                    jobs.size(),
+                    (int) unsealed,
+                    (int) jobs.stream().filter(StoredJobs::isOverdue).count(),
+                    store.get().leaseWarning().stream().toList());
         } catch (IOException e) {
             return new StoreReport(
-                    self, directory, "", problems.isEmpty() ? List.of(Failures.describe(e)) : problems, 0, 0, 0);
+                    self,
+                    directory,
+                    "",
+                    problems.isEmpty() ? List.of(Failures.describe(e)) : problems,
+                    0,
+                    0,
+                    0,
+                    List.of());
         }
     }
 }

@@ -3,12 +3,13 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 
-/** Handles the request about the checkpoint directory. */
+/** Handles the requests about the checkpoint directory and the protection of jobs. */
 record JobStoreVerb(SiteJobAccess site, RequestFields fields) {
     /** Asks all nodes about the checkpoint directory, or lets one node seal all jobs with its newest key. */
     JsonObject check() throws OperatorException {
@@ -29,5 +30,34 @@ record JobStoreVerb(SiteJobAccess site, RequestFields fields) {
             reports.add(JsonParser.parseString(LocalReplies.awaitEnd(answer)));
         }
         return LocalReplies.ok("nodes", reports);
+    }
+
+    /** Returns the lines for {@code status}: a problem of the directory, and the unprotected jobs of the site. */
+    JsonObject attention() {
+        JsonArray lines = new JsonArray();
+        site.member()
+                .nodeParts()
+                .flatMap(local -> local.jobs().storeWatch().problem())
+                .ifPresent(lines::add);
+        site.siteJobs().unprotected(site.view().reader()).stream()
+                .filter(job -> site.view().seesProgramsOf(job.uid()))
+                .forEach(job -> lines.add("job %s%s of %s on %s: %s"
+                        .formatted(
+                                job.id(),
+                                job.title().isEmpty() ? "" : " (" + job.title() + ")",
+                                job.user(),
+                                job.home(),
+                                job.detail())));
+        return LocalReplies.ok("attention", lines);
+    }
+
+    /** Answers a launcher whose job has just got its guard. */
+    JsonObject notice(int launcherPid) {
+        return LocalReplies.ok(
+                "notice",
+                new JsonPrimitive(site.member()
+                        .nodeParts()
+                        .flatMap(local -> local.jobs().protectionStarts().takeNotice(launcherPid))
+                        .orElse("")));
     }
 }

@@ -40,6 +40,8 @@ record JobVerbs(
             case "job-kill" -> orders.kill();
             case "cancel" -> new MoveCancellation(site, name, reply.operator()).cancel();
             case "job-store" -> new JobStoreVerb(site, fields).check();
+            case "job-store-attention" -> new JobStoreVerb(site, fields).attention();
+            case "job-protection-notice" -> new JobStoreVerb(site, fields).notice(callerPid);
             case "job-resolve" -> new JobResolution(site, name, fields).resolve();
             case "job-drain" -> drain.drain();
             case "job-drain-plan" -> drain.plan();

@@ -77,7 +77,8 @@ record AwaitedJobs(LocalJobs jobs) {
 
     /** The youngest job is first. */
     private List<StoreEntry> entriesOf(String slurmId, int uid) throws OperatorException {
-        return jobs.storeEntries("").stream()
+        List<StoreEntry> all = jobs.storeEntries("");
+        List<StoreEntry> found = all.stream()
                 .filter(entry -> entry.label()
                         .map(StoredJob::job)
                         .filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() == 0)
@@ -85,5 +86,10 @@ record AwaitedJobs(LocalJobs jobs) {
                 .sorted(Comparator.comparingLong(
                         entry -> -entry.label().orElseThrow().job().startedMillis()))
                 .toList();
+        if (found.isEmpty()) {
+            StoreEntry.requireReadable(
+                    all.stream().filter(entry -> entry.mayBelongTo(uid)).toList());
+        }
+        return found;
     }
 }

@@ -67,7 +67,8 @@ final class HibernatedProgram implements AutoCloseable {
         programs = Agent.Programs.unpack(bin);
         hashes = new FileHashes(directory);
         agent = new UserAgent(Agent.start(programs), new JobUser(UID, UID, List.of()), 0);
-        stored = new JobStore(directory, () -> ClusterKey.create().sealKeys()).open(agent, NAME);
+        stored = new JobStore(directory, () -> ClusterKey.create().sealKeys(), JobStore.Rules.DEFAULT, directory)
+                .open(agent, NAME);
         long startedMillis = System.currentTimeMillis();
         Process process = new ProcessBuilder(
                         "setpriv",
@@ -121,7 +122,7 @@ final class HibernatedProgram implements AutoCloseable {
                 .map(pid -> new FrozenMember(pid, copy.recordOf(ProcessId.of(pid)), () -> {}))
                 .toList();
         JobExaminer.Node node = new JobExaminer.Node(
-                programs, hashes, List.of(), List::of, () -> JobRelays.NONE, Optional.empty(), Optional.empty());
+                programs, hashes, List.of(), List::of, () -> JobRelays.NONE, Optional.empty(), Optional.empty(), true);
         JobParticipant anyLimits = new JobParticipant() {
             @Override
             public boolean keepsLimits() {
@@ -151,6 +152,7 @@ final class HibernatedProgram implements AutoCloseable {
                     "",
                     writer.finish(),
                     List.of(),
+                    List.of(),
                     List.of());
         } finally {
             members.forEach(FrozenMember::leaveWaiting);
@@ -176,7 +178,7 @@ final class HibernatedProgram implements AutoCloseable {
         try (Agent root = Agent.start(programs);
                 SealedReader reader = stored.read(label, _ -> {});
                 JobBuilder builder = new JobBuilder(
-                        new JobBuilder.Place(root, hashes, List.of(), NAME, copy),
+                        new JobBuilder.Place(root, hashes, List.of(), NAME, copy, Optional.empty()),
                         job,
                         agent.user(),
                         JobParticipant.NONE);

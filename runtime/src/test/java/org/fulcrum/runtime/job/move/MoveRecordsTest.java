@@ -54,7 +54,10 @@ class MoveRecordsTest {
                         List.of(),
                         "",
                         List.of(),
-                        ""),
+                        "",
+                        List.of(),
+                        "",
+                        List.of()),
                 "");
     }
 

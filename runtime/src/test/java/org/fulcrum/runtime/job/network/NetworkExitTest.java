@@ -21,4 +21,12 @@ class NetworkExitTest {
     void partKeepsTheFileIfTheFirstResolverIsNotLocal(String ofNode) {
         assertEquals(Optional.empty(), NetworkExit.forwardedResolvers(ofNode));
     }
+
+    @Test
+    void settingThatForbidsUserNamespacesIsNamed() {
+        assertEquals(
+                "the cause is the sysctl kernel.apparmor_restrict_unprivileged_userns=1",
+                NetworkExit.namespaceRemedy(_ -> "1"));
+        assertEquals("check the node's security modules", NetworkExit.namespaceRemedy(_ -> ""));
+    }
 }

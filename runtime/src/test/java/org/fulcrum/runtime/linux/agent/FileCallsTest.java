@@ -26,4 +26,16 @@ class FileCallsTest {
             assertEquals(count, sum);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"0x6969, true, 90", "0x19830326, true, 0", "0x0bd00bd0, false, 900", "0xef53, false, 0"})
+    void typeOfAFileSystemShowsLateWritersAndItsRecovery(long magic, boolean isLate, long seconds) {
+        SystemCalls statfs = (_, arguments) -> {
+            ((ByteBuffer) arguments[1]).putLong(0, magic);
+            return 0;
+        };
+
+        assertEquals(isLate, FileCalls.mayBeStale(statfs, "/"));
+        assertEquals(seconds, FileCalls.recoveryTime(statfs, "/").toSeconds());
+    }
 }

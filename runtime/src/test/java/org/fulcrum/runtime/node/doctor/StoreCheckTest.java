@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class StoreCheckTest {
     private static StoreReport report(String node, String directory, String keys, int overdue) {
-        return new StoreReport(node, directory, keys, List.of(), 3, 0, overdue);
+        return new StoreReport(node, directory, keys, List.of(), 3, 0, overdue, List.of());
     }
 
     private static List<String> results(StoreReport... reports) {

@@ -63,6 +63,10 @@ public final class StatusVerb extends Verb {
         if (node.ask(request("slurm-waits"), Verb::ignoreProgress).get("waits") instanceof JsonArray waits) {
             waits.forEach(line -> attention.add(PlainText.of(line.getAsString())));
         }
+        if (node.ask(request("job-store-attention"), Verb::ignoreProgress).get("attention")
+                instanceof JsonArray lines) {
+            lines.forEach(line -> attention.add(PlainText.of(line.getAsString())));
+        }
         if (json()) {
             JsonObject status = new JsonObject();
             status.add("cluster", cluster);
@@ -185,7 +189,8 @@ public final class StatusVerb extends Verb {
                 new ArrayList<>(List.of("", attention.isEmpty() ? "nothing needs attention" : "needs attention"));
         attention.stream().limit(MAX_ATTENTION_LINES).forEach(line -> lines.add("  " + line));
         if (attention.size() > MAX_ATTENTION_LINES) {
-            lines.add("  and " + (attention.size() - MAX_ATTENTION_LINES) + " more; see `fulcrum nodes`");
+            lines.add("  and " + (attention.size() - MAX_ATTENTION_LINES)
+                    + " more; see `fulcrum nodes` and `fulcrum jobs`");
         }
         return lines;
     }
