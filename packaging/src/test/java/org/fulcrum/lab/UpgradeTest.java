@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Upgrades three real nodes of release 0.2, one by one, while programs and jobs run. Security is on. The test builds
+ * Upgrades three real nodes of release 0.3, one by one, while programs and jobs run. Security is on. The test builds
  * that release from the history of the clone.
  */
 @SecondTier
@@ -35,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("runtime.cluster")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UpgradeTest {
-    private static final String OLD_RELEASE = "0.2";
-    private static final String OLD_VERSIONS = "0.2 (protocol 3)";
+    private static final String OLD_RELEASE = "0.3";
+    private static final String OLD_VERSIONS = "0.3 (protocol 3)";
     private static final String NEW_VERSIONS = NodeRelease.CURRENT.describe();
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -72,6 +74,13 @@ class UpgradeTest {
                         "-c",
                         "cd $0/native-btl/target/native && cp -r fulcrum-run fulcrum-mpirun openmpi $1/bin",
                         oldRelease.toString(),
+                        lab.stateDirectory().toString())
+                .requireSuccess();
+        lab.exec(
+                        "n1",
+                        "sh",
+                        "-c",
+                        "rm -f $0/checkpoints/*/.fulcrum-store-1; find $0 -name marked-store -delete",
                         lab.stateDirectory().toString())
                 .requireSuccess();
         for (int i = 0; i < NODES.size(); i++) {
@@ -135,30 +144,121 @@ class UpgradeTest {
     }
 
     @Test
-    void movedJobsKeepTheirCallersAndNoJobCrossesReleases() throws IOException {
+    void movedJobsKeepTheirCallersAndCrossReleases() throws IOException {
         CalledJob ofNewCaller = new CalledJob("n1", "first");
         CalledJob ofOldCaller = new CalledJob("n3", "second");
-        CalledJob staying = new CalledJob("n1", "third");
+        CalledJob crossing = new CalledJob("n1", "third");
         CalledJob movingAgain = new CalledJob("n1", "fourth");
         movingAgain.migrate("n2").requireSuccess();
         ofNewCaller.migrate("n2").requireSuccess();
         ofOldCaller.migrate("n2").requireSuccess();
 
         upgrade("n1");
-        assertRefused(lab.fulcrum("n1", "explain", "--job", staying.id, "n2"));
-        assertRefused(staying.migrate("n2"));
-        assertRefused(lab.fulcrum("n1", "explain", "--job", ofNewCaller.id, "n1"));
-        assertRefused(ofNewCaller.migrate("n1"));
-        assertTrue(
-                lab.fulcrum("n1", "explain", "--job", staying.id, "best").text().contains("no-node"));
+        for (String node : List.of("n2", "n1", "n3")) {
+            crossing.migrate(node).requireSuccess();
+        }
         ofNewCaller.assertEndsOn("n2");
 
         upgrade("n2");
         ofOldCaller.assertEndsOn("n2");
         movingAgain.migrate("n1").requireSuccess();
         movingAgain.assertEndsOn("n1");
-        staying.migrate("best").requireSuccess();
-        staying.assertEndsOn("n2");
+        crossing.assertEndsOn("n3");
+    }
+
+    @Test
+    void storedAndProtectedJobsOfTheOldReleaseContinue() throws IOException {
+        StepJob stored = new StepJob("n3", "");
+        StepJob running = new StepJob("n1", "--protect 10h");
+        StepJob crashing = new StepJob("n2", "--protect 10h");
+        List<StepJob> jobs = List.of(stored, running, crashing);
+        for (StepJob job : jobs) {
+            job.step(1);
+        }
+        running.order("checkpoint");
+        crashing.order("checkpoint");
+        for (StepJob job : jobs) {
+            job.step(2);
+        }
+        stored.order("hibernate");
+
+        NODES.forEach(this::upgrade);
+        stored.order("resume");
+        stored.assertRanOnce("1 2 3");
+        running.order("checkpoint");
+        running.step(3);
+        for (String node : List.of("n2", "n1")) {
+            lab.off(node);
+        }
+
+        crashing.assertRanOnce("1 2 2 3");
+        running.assertRanOnce("1 2 3 3");
+    }
+
+    /**
+     * A job whose steps append, overwrite, replace, create and remove files. No rollback changes its file
+     * {@code steps}.
+     */
+    private final class StepJob {
+        private static final String SCRIPT = """
+    set -e; echo $FULCRUM_JOB >id; echo 0 | tee sum >last; touch input{1,2,3}
+    for i in 1 2 3; do
+      until [ -e go$i ]; do sleep 0.1; done
+      echo $(($(<sum) + i)) >next; mv next sum; mkdir step$i; rm input$i
+      echo $(<last); echo $i >last; echo -n "$i " >>steps
+    done
+    until [ -e go ]; do sleep 0.1; done
+    """;
+
+        private final Path directory = Files.createTempDirectory(lab.stateDirectory(), "job");
+
+        StepJob(String home, String protection) throws IOException {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+            String options = protection.isEmpty() ? "" : protection + " --protect-except steps";
+            lab.exec(
+                            home,
+                            "setpriv",
+                            "--reuid=nobody",
+                            "--regid=nogroup",
+                            "--clear-groups",
+                            "env",
+                            "-C",
+                            directory.toString(),
+                            "bash",
+                            "-c",
+                            "touch steps; exec setsid -f fulcrum run " + options
+                                    + " -- bash -c \"$0\" </dev/null >>out 2>&1",
+                            SCRIPT)
+                    .requireSuccess();
+        }
+
+        private String text(String name) {
+            try {
+                return Files.readString(directory.resolve(name)).strip();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        void step(int number) throws IOException {
+            Files.writeString(directory.resolve("go" + number), "");
+            Waits.until(
+                    "step " + number,
+                    Duration.ofMinutes(2),
+                    () -> text("steps").endsWith(Integer.toString(number)),
+                    () -> text("out") + lab.fulcrum("n3", "events").text());
+        }
+
+        void order(String verb) {
+            lab.exec("n3", Duration.ofMinutes(2), "fulcrum", verb, text("id")).requireSuccess();
+        }
+
+        void assertRanOnce(String steps) throws IOException {
+            step(3);
+            Files.createFile(directory.resolve("go"));
+            order("wait");
+            assertEquals(List.of("0\n1\n2", "6", steps), List.of(text("out"), text("sum"), text("steps")));
+        }
     }
 
     /** A job that needs its first home for a signal, its output, a scratch file and its status. */
@@ -291,12 +391,5 @@ class UpgradeTest {
                                 .get("aggressiveness")
                                 .getAsInt()
                         == aggressiveness);
-    }
-
-    private static void assertRefused(CommandResult result) {
-        String text = result.text() + result.errors();
-        assertEquals(1, result.status(), text);
-        assertTrue(
-                text.contains("runs release " + OLD_VERSIONS) && text.contains("runs release " + NEW_VERSIONS), text);
     }
 }
