@@ -144,7 +144,8 @@ public final class Errno {
     /** Directory not empty. */
     public static final int ENOTEMPTY = 39;
 
-    public static final int ELOOP = 40;
+
+    /** The user's quota is used up. */
     public static final int EDQUOT = 122;
 
     /** No message of the wanted type. */
@@ -155,6 +156,9 @@ public final class Errno {
 
     /** The two paths are on different file systems. */
     public static final int EXDEV = 18;
+
+    /** Too many symbolic links, or a link where O_NOFOLLOW forbids one. */
+    public static final int ELOOP = 40;
 
     /** No space is left. */
     public static final int ENOSPC = 28;

@@ -28,8 +28,8 @@ public interface FileTarget {
         return false;
     }
 
-    /** Returns whether the job's files may be rolled back to their present state. */
-    default boolean mayRollBack() {
+    /** Returns whether the job continues on this node, and needs the image only after a crash. */
+    default boolean staysOnNode() {
         return false;
     }
 

@@ -64,11 +64,6 @@ public final class CheckpointDestination extends ImageDestination {
         return true;
     }
 
-    @Override
-    public boolean mayRollBack() {
-        return true;
-    }
-
     /** In the pause, a full disk fails the checkpoint soon enough. */
     @Override
     public List<Reason> offer(Job job, JobUser user, Reservation.Cpu cpu, long bytes) {

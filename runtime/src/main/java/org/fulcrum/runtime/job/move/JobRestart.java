@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.move;
 
+import org.fulcrum.runtime.job.protection.RemovedFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import org.fulcrum.runtime.job.protection.RollbackNotes;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.job.store.RolledBackFiles;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -116,6 +118,9 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
                             + Math.ceilDiv(lostMillis(files, crash), 1_000) + " s of work from its checkpoint of "
                             + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS));
             if (rollback.keepRemoved(kept)) {
+                for (String directory : RemovedFiles.withAnnexes(agent, kept)) {
+                    new RolledBackFiles(agent, directory).seal(context.store().keys().current());
+                }
                 notes.add(RollbackNotes.Kind.RESTART, "the files of that work stay in " + kept + " for 7 days");
             }
             return notes;

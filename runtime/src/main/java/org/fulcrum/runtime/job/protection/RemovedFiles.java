@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.protection;
 
+import java.util.stream.IntStream;
 import static org.fulcrum.runtime.abi.OpenFlags.NAME_MAX;
 import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
@@ -25,7 +26,7 @@ import org.fulcrum.runtime.linux.sys.KernelException;
  */
 public final class RemovedFiles implements AutoCloseable {
     private static final String ANNEX = ".fulcrum-rolled-back-";
-    private static final String LINK_TO_ANNEX = "elsewhere.";
+    private static final int MAX_ANNEXES = 64;
     private static final long MAX_COPIED_BYTES = 1L << 30;
 
     private final UserAgent agent;
@@ -53,13 +54,16 @@ public final class RemovedFiles implements AutoCloseable {
         copyableBytes = Math.min(MAX_COPIED_BYTES, roomIn(directory) / 10);
     }
 
-    /** Returns the annexes of a directory with removed files. They must be removed with that directory. */
-    public static List<String> annexesOf(UserAgent agent, String directory) {
-        return agent.list(directory).stream()
-                .filter(path -> FileCalls.name(path).startsWith(LINK_TO_ANNEX))
-                .map(path -> FileCalls.link(agent, path))
-                .filter(path -> path.startsWith("/") && FileCalls.name(path).startsWith(ANNEX) && agent.owns(path))
-                .toList();
+    /** Returns the annexes of a directory with removed files, and then that directory. */
+    public static List<String> withAnnexes(UserAgent agent, String directory) {
+        Stream<String> annexes = linksIn(directory)
+                .map(link -> FileCalls.link(agent, link))
+                .takeWhile(path -> path.startsWith("/") && FileCalls.name(path).startsWith(ANNEX));
+        return Stream.concat(annexes, Stream.of(directory)).toList();
+    }
+
+    private static Stream<String> linksIn(String directory) {
+        return IntStream.rangeClosed(1, MAX_ANNEXES).mapToObj(number -> directory + "/elsewhere." + number);
     }
 
     private long roomIn(String path) {
@@ -144,7 +148,9 @@ public final class RemovedFiles implements AutoCloseable {
     }
 
     private boolean createAnnex(String annex) {
-        agent.call(Nr.SYMLINK, annex, directory + "/" + LINK_TO_ANNEX + Integer.toHexString(annex.hashCode()));
+        if (linksIn(directory).noneMatch(link -> agent.call(Nr.SYMLINK, annex, link) == 0 || FileCalls.link(agent, link).equals(annex))) {
+            return false;
+        }
         agent.call(Nr.MKDIR, annex, 0700);
         return files.status(annex)
                 .filter(found -> found.type() == S_IFDIR && agent.owns(found))

@@ -275,8 +275,8 @@ class RollbackTest {
             assertEquals(expected, program.tree());
             assertEquals(
                     List.of(3_000_003L, 4_000_000L),
-                    RemovedFiles.annexesOf(program.agent, program.store + "/undo/1.removed").stream()
-                            .flatMap(annex -> program.agent.list(annex).stream())
+                    RemovedFiles.withAnnexes(program.agent, program.store + "/undo/1.removed").stream()
+                            .limit(1).flatMap(annex -> program.agent.list(annex).stream())
                             .map(path -> Path.of(path).toFile().length())
                             .sorted()
                             .toList());
