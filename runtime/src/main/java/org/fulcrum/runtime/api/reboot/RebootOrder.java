@@ -6,7 +6,7 @@ import java.util.List;
  * The order of an administrator. It never names a program.
  *
  * @param nodes in the order of their reboots
- * @param atOnce max number of nodes that are out of service for the reboot, without those that wait for a job's end
+ * @param atOnce max number of nodes that are out of service for the reboot
  * @param hibernates stores the jobs for which no node has room
  */
 public record RebootOrder(List<String> nodes, int atOnce, boolean hibernates, String reason) {

@@ -8,7 +8,10 @@ public enum RebootStage {
     CLOSING,
     /** Jobs are leaving. */
     EMPTYING,
-    /** A job cannot leave. The node waits for its end, and does not count as out of service. */
+    /**
+     * A job cannot leave. The node stays open while other nodes can reboot. Then it closes, and waits for the job's
+     * end.
+     */
     BLOCKED,
     /** The machine reboots. */
     REBOOTING,
@@ -18,7 +21,7 @@ public enum RebootStage {
     OPENING,
     /** The node was rebooted, and has its former availability. */
     DONE,
-    /** The reboot has stopped, and the node gets its former availability. */
+    /** The reboot has stopped, or another node goes first. The node gets its former availability. */
     REOPENING,
     /** The node was not rebooted, because the reboot has stopped. */
     SKIPPED,

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobWait;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -218,6 +219,30 @@ final class JobDrain {
                 .mapToLong(flight -> clockMillis.getAsLong() - flight.startMillis)
                 .max()
                 .orElse(0);
+    }
+
+    /** Returns a job that could not leave even if another node had room. Changes nothing. */
+    Optional<NodeNeed> firstStayingJob(boolean hibernates) {
+        return registry.running().stream()
+                .filter(job -> !flights.containsKey(job.id()))
+                .flatMap(job -> lastingBlocker(job, Optional.empty())
+                        .filter(_ -> !hibernates
+                                || lastingBlocker(job, Optional.of(Job.STORAGE)).isPresent())
+                        .filter(_ -> registry.running().contains(job))
+                        .map(reason -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), reason.text()).shownAs(job.shownId()))
+                        .stream())
+                .findFirst();
+    }
+
+    private Optional<Reason> lastingBlocker(Job job, Optional<String> target) {
+        return mover
+                .transports()
+                .apply(job)
+                .explain(job, target, new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.ORDER))
+                .reasons()
+                .stream()
+                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER && !JobMover.isPassing(reason))
+                .findFirst();
     }
 
     List<JobDrainPlan.Step> plan(JobDrainOrder order) {

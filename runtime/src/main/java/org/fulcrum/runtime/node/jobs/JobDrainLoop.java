@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.jobs;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -125,6 +126,17 @@ final class JobDrainLoop implements AutoCloseable {
                                 state.warnings().stream(),
                                 unmanaged.stream().map(line -> "Fulcrum does not manage " + line))
                         .toList());
+    }
+
+    /** Returns some of the needs that a drain would not end; none if the node could be emptied. May take seconds. */
+    List<NodeNeed> blockers(boolean hibernates) throws IOException {
+        List<NodeNeed> found = check.lastingNeeds().stream()
+                .filter(need -> !need.underWay() && !need.subject().isEmpty())
+                .toList();
+        if (found.isEmpty()) {
+            found = slurm.needs().allocationsWithoutScript(check.registry().running());
+        }
+        return found.isEmpty() ? drain.firstStayingJob(hibernates).stream().toList() : found;
     }
 
     SwitchOffAnswer switchOffAnswer() {

@@ -100,7 +100,7 @@ record JobRequests(
                 yield json(id, self);
             }
             case JobRequest.Reboot r ->
-                json(id, parts.reboots().answer(r, caller, () -> drain.switchOffNeeds(userNames)));
+                json(id, parts.reboots().answer(r, caller, () -> drain.switchOffNeeds(userNames), drain::blockers));
         };
     }
 

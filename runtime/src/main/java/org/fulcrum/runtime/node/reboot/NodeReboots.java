@@ -106,7 +106,7 @@ public final class NodeReboots implements AutoCloseable {
     }
 
     /** Carries out a request whose caller has the necessary role. Returns the value of the answer. May block. */
-    public Object answer(JobRequest.Reboot request, Caller caller, Supplier<Emptying> emptying)
+    public Object answer(JobRequest.Reboot request, Caller caller, Supplier<Emptying> emptying, BlockerSearch search)
             throws OperatorException {
         try {
             return switch (request.step()) {
@@ -117,7 +117,7 @@ public final class NodeReboots implements AutoCloseable {
                 case COPY ->
                     takeCopy(PackedJson.unpack(request.json(), RebootPlan.class)
                             .orElseThrow(() -> new OperatorException("bad-request", "the plan is damaged")));
-                case PROBE -> host.probe(emptying.get());
+                case PROBE -> host.probe(host.forecast(request.json(), search), emptying.get());
                 case RESTART -> {
                     host.restart(request.json(), emptying.get());
                     yield self;
@@ -168,7 +168,7 @@ public final class NodeReboots implements AutoCloseable {
         if (last.plan != null && last.state.equals(Status.RUNNING)) {
             return List.of("the rolling reboot of " + last.plan.by() + " has not ended; see `fulcrum reboot --status`");
         }
-        Map<String, Probe> probes = requests.probe(order.nodes());
+        Map<String, Probe> probes = requests.probe(order.nodes(), "");
         List<String> problems = new ArrayList<>();
         for (String node : order.nodes()) {
             Probe probe = probes.get(node);

@@ -45,7 +45,7 @@ final class PlanStore {
     private void set(RebootPlan next) {
         plan = Optional.of(next);
         due = next.nodes().stream()
-                .filter(node -> node.stage() == RebootStage.WAITING)
+                .filter(node -> node.stage() == RebootStage.WAITING || node.isPostponed())
                 .map(RebootPlan.Node::name)
                 .collect(Collectors.toSet());
     }

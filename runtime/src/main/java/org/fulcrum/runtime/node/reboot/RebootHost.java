@@ -7,18 +7,23 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.config.ConfiguredCommand;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.slurm.SlurmWatch;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.NodeDrain;
+import org.fulcrum.runtime.slurm.LatestAnswer;
 import org.fulcrum.runtime.slurm.Recent;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -38,6 +43,11 @@ final class RebootHost {
     /** The farewell gets this time to leave the machine. */
     private static final long FAREWELL_NANOS = 500_000_000;
 
+    private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(20);
+
+    /** A probe waits this long for the search. */
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMillis(300);
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
     private final Membership membership;
@@ -47,6 +57,7 @@ final class RebootHost {
     private final Runnable beforeFarewell;
     private final String boot = ProcFs.currentBoot();
     private final Recent<List<SlurmJob>> slurmJobs;
+    private final Map<Boolean, LatestAnswer<List<NodeNeed>>> searches = new ConcurrentHashMap<>();
     private volatile boolean isRestarting;
     private volatile String failure = "";
     private volatile Probe.Check check = Probe.Check.NOT_RUN;
@@ -69,15 +80,39 @@ final class RebootHost {
 
     /** Forgets the results for an earlier plan. */
     void reset() {
+        searches.clear();
         failure = "";
         check = Probe.Check.NOT_RUN;
     }
 
-    Probe probe(Emptying emptying) {
+    /** Returns the forecast that the text of a request asks for. */
+    Optional<Probe.Forecast> forecast(String request, BlockerSearch search) {
+        if (request.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<List<NodeNeed>> blockers = searches.computeIfAbsent(
+                        request.equals(Probe.FOR_STORING),
+                        hibernates -> new LatestAnswer<>(
+                                "reboot forecast",
+                                () -> search.find(hibernates).stream()
+                                        .limit(MAX_REPORTED)
+                                        .toList(),
+                                SEARCH_INTERVAL,
+                                System::nanoTime))
+                .get(SEARCH_TIMEOUT);
+        return Optional.of(new Probe.Forecast(
+                blockers.isPresent(),
+                blockers.orElse(List.of()),
+                drain.jobOrder().filter(JobDrainOrder::hibernates).isPresent()));
+    }
+
+    Probe probe(Optional<Probe.Forecast> forecast, Emptying emptying) {
         NodeAvailability own = drain.availability();
-        boolean isStuck = emptying.isOrdered()
-                && emptying.needs().stream()
-                        .anyMatch(need -> !need.underWay() && !need.subject().isEmpty());
+        boolean isStuck = forecast.filter(found -> !found.blockers().isEmpty()).isPresent()
+                || emptying.isOrdered()
+                        && emptying.needs().stream()
+                                .anyMatch(need ->
+                                        !need.underWay() && !need.subject().isEmpty());
         Emptying shortened = new Emptying(
                 emptying.isOrdered(),
                 emptying.needs().stream()
@@ -96,7 +131,8 @@ final class RebootHost {
                 failure,
                 notReady(),
                 check,
-                checkOutput);
+                checkOutput,
+                forecast.orElse(null));
     }
 
     private String lastEnd() {

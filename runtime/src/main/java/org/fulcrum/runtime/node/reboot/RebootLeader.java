@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.reboot;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -81,7 +82,14 @@ final class RebootLeader {
         // Another node may have taken a cancellation while this node was off.
         List<String> strangers = requests.nodes().stream().filter(informed::add).toList();
         RebootPlan plan = store.merge(before.stopped(requests.copy(before, strangers)));
-        Map<String, Probe> probes = requests.probe(RebootSteps.toProbe(plan));
+        List<String> searching = RebootSteps.toForecast(plan);
+        Map<String, Probe> probes =
+                new HashMap<>(requests.probe(searching, plan.hibernates() ? Probe.FOR_STORING : Probe.FOR_MOVING));
+        probes.putAll(requests.probe(
+                RebootSteps.toProbe(plan).stream()
+                        .filter(name -> !searching.contains(name))
+                        .toList(),
+                ""));
         Duration limit = System.nanoTime() - startNanos < JOIN_NANOS
                         && plan.nodes().stream().anyMatch(this::isOwnReboot)
                 ? Duration.ofDays(1)

@@ -33,7 +33,7 @@ public record RebootPlan(
      *
      * @param sinceMillis the start of the stage; while jobs are leaving, the last sign of progress
      * @param seenMillis the node's last answer
-     * @param boot identifies the boot before the reboot; empty until the node has answered
+     * @param boot identifies the boot before the reboot; empty while the reboot has not closed the node
      * @param before the node's availability before the reboot, which it gets again
      * @param detail what the node waits for, or why it has failed
      */
@@ -52,6 +52,15 @@ public record RebootPlan(
 
         Node with(String text) {
             return in(stage, sinceMillis, text);
+        }
+
+        /** Returns this node as one that is blocked, but stays in service. */
+        Node postponed(long nowMillis, String text) {
+            return new Node(name, RebootStage.BLOCKED, nowMillis, nowMillis, "", NodeAvailability.State.OPEN, "", text);
+        }
+
+        boolean isPostponed() {
+            return stage == RebootStage.BLOCKED && boot.isEmpty();
         }
 
         Node seen(long nowMillis) {

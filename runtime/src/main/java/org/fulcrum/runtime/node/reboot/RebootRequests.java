@@ -58,8 +58,9 @@ record RebootRequests(Membership membership) {
         return answers;
     }
 
-    Map<String, Probe> probe(Collection<String> names) {
-        return sendToEach(names, JobRequest.Reboot.Step.PROBE, "").entrySet().stream()
+    /** {@code forecast} is empty, {@link Probe#FOR_MOVING} or {@link Probe#FOR_STORING}. */
+    Map<String, Probe> probe(Collection<String> names, String forecast) {
+        return sendToEach(names, JobRequest.Reboot.Step.PROBE, forecast).entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, answer -> PackedJson.GSON.fromJson(answer.getValue(), Probe.class)));
     }
@@ -85,12 +86,14 @@ record RebootRequests(Membership membership) {
         Caller caller = new Caller(plan.by(), Role.ADMIN, membership.name(), 0);
         RebootPlan.Node node = order.node();
         CompletableFuture<?> answer = switch (order.kind()) {
-            case DRAIN ->
+            case DRAIN, DRAIN_WITHOUT_STORING ->
                 requests()
                         .drainJobs(
                                 node.name(),
                                 new JobRequest.Drain(
-                                        new JobRequest.DrainOptions(0, false, plan.hibernates()), plan.reason()),
+                                        new JobRequest.DrainOptions(
+                                                0, false, plan.hibernates() && order.kind() == RebootSteps.Kind.DRAIN),
+                                        plan.reason()),
                                 caller);
             case RESTART -> send(node.name(), JobRequest.Reboot.Step.RESTART, node.boot(), caller);
             case CHECK -> send(node.name(), JobRequest.Reboot.Step.CHECK, "", caller);

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.reboot.RebootStage;
@@ -23,14 +26,27 @@ final class RebootSteps {
     /** A node that is done stays closed for this time, so that the jobs of the next node are first in Slurm's queue. */
     static final long HEAD_START_MILLIS = 3_000;
 
+    /** Max time for which that head start also waits for the drain of the next node, in milliseconds. */
+    private static final long MAX_HEAD_START_MILLIS = 15_000;
+
+    /** A blocked node keeps its turn for this time before a postponed node may take it, in milliseconds. */
+    private static final long MIN_TURN_MILLIS = 30_000;
+
     private static final int MAX_WARNINGS = 100;
     private static final int MAX_DETAIL_CHARS = 400;
-    private static final Set<RebootStage> OUT_OF_SERVICE =
-            Set.of(RebootStage.CLOSING, RebootStage.EMPTYING, RebootStage.REBOOTING, RebootStage.CHECKING);
+    private static final Set<RebootStage> OUT_OF_SERVICE = Set.of(
+            RebootStage.CLOSING,
+            RebootStage.BLOCKED,
+            RebootStage.REOPENING,
+            RebootStage.EMPTYING,
+            RebootStage.REBOOTING,
+            RebootStage.CHECKING);
 
     /** The orders that the leader can give a node. */
     enum Kind {
         DRAIN,
+        /** The drain of a blocked node. A job that was stored there might wait for as long as the blocker runs. */
+        DRAIN_WITHOUT_STORING,
         RESTART,
         CHECK,
         /** Gives the node its former availability. */
@@ -48,13 +64,17 @@ final class RebootSteps {
     private final Duration timeout;
     private final List<Order> orders = new ArrayList<>();
     private final List<String> warnings;
-    private long freeTurns;
+    private long freeReboots;
 
     private RebootSteps(RebootPlan plan, long nowMillis, Duration timeout) {
         this.plan = plan;
         this.nowMillis = nowMillis;
         this.timeout = timeout;
         warnings = new ArrayList<>(plan.warnings());
+        freeReboots = plan.atOnce()
+                - Stream.of(RebootStage.CLOSING, RebootStage.EMPTYING, RebootStage.REBOOTING, RebootStage.CHECKING)
+                        .mapToLong(plan::count)
+                        .sum();
     }
 
     /** Returns the nodes whose state {@link #next} needs. */
@@ -62,6 +82,14 @@ final class RebootSteps {
         return plan.nodes().stream()
                 .filter(node ->
                         node.stage() != RebootStage.WAITING && !node.stage().isFinal())
+                .map(RebootPlan.Node::name)
+                .toList();
+    }
+
+    /** Returns those nodes of {@link #toProbe} whose probes must have a forecast. */
+    static List<String> toForecast(RebootPlan plan) {
+        return plan.nodes().stream()
+                .filter(node -> node.stage() == RebootStage.CLOSING || node.stage() == RebootStage.BLOCKED)
                 .map(RebootPlan.Node::name)
                 .toList();
     }
@@ -82,30 +110,66 @@ final class RebootSteps {
                 .findFirst()
                 .map(node -> plan.stopped(node.name() + " has failed"))
                 .orElse(plan);
-        freeTurns = next.stop().isEmpty()
-                ? plan.atOnce()
-                        - nodes.stream()
-                                .filter(node -> OUT_OF_SERVICE.contains(node.stage()))
-                                .count()
-                : 0;
-        // A node that has become empty after a wait comes before those that still work.
-        nodes.replaceAll(node -> node.stage() == RebootStage.BLOCKED
-                        && probes.containsKey(node.name())
-                        && probes.get(node.name()).emptying().needs().isEmpty()
-                        && freeTurns-- > 0
-                ? node.in(RebootStage.EMPTYING, nowMillis, "")
-                : node);
-        nodes.replaceAll(node -> node.stage() != RebootStage.WAITING
-                ? node
-                : !next.stop().isEmpty()
-                        ? node.in(RebootStage.SKIPPED, nowMillis, "")
-                        : freeTurns-- > 0
-                                ? node.in(RebootStage.CLOSING, nowMillis, "").seen(nowMillis)
-                                : node);
+        if (next.stop().isEmpty()) {
+            giveTurns(nodes, probes);
+        } else {
+            nodes.replaceAll(node -> node.stage() == RebootStage.WAITING || node.isPostponed()
+                    ? node.in(RebootStage.SKIPPED, nowMillis, "")
+                    : node);
+        }
         return new Turn(next.with(nodes, warnings), orders);
     }
 
+    /**
+     * Closes further nodes, up to the limit. Nodes that may become empty go first, and also take the turns of blocked
+     * nodes.
+     */
+    private void giveTurns(List<RebootPlan.Node> nodes, Map<String, Probe> probes) {
+        BiPredicate<RebootPlan.Node, Predicate<Probe>> reports = (node, fact) ->
+                Optional.ofNullable(probes.get(node.name())).filter(fact).isPresent();
+        Predicate<RebootPlan.Node> isFreed = node -> node.isPostponed() && reports.test(node, Probe::canBeEmptied);
+        Predicate<RebootPlan.Node> isUntried = node -> node.stage() == RebootStage.WAITING;
+        long free = plan.atOnce()
+                - nodes.stream()
+                        .filter(node -> OUT_OF_SERVICE.contains(node.stage()) && !node.isPostponed())
+                        .count();
+        free -= change(nodes, isFreed, free, RebootStage.CLOSING);
+        free -= change(nodes, isUntried, free, RebootStage.CLOSING);
+        free -= change(nodes, node -> node.isPostponed() && probes.containsKey(node.name()), free, RebootStage.CLOSING);
+
+        // A leader of release 0.3 may have closed too many nodes, so free can be negative.
+        long wanted = nodes.stream().filter(isFreed.or(isUntried)).count()
+                - free
+                - nodes.stream()
+                        .filter(node -> node.stage() == RebootStage.REOPENING)
+                        .count();
+        boolean isUrgent = free < 0 || nodes.stream().anyMatch(isUntried);
+        long unusedCount = change(
+                nodes,
+                node -> node.stage() == RebootStage.BLOCKED
+                        && !node.isPostponed()
+                        && reports.test(node, probe -> !probe.blockers().isEmpty())
+                        && (isUrgent || nowMillis - node.sinceMillis() > MIN_TURN_MILLIS),
+                wanted,
+                RebootStage.REOPENING);
+    }
+
+    /** Puts the first matching nodes into a stage, at most {@code max}. Returns their number. */
+    private long change(List<RebootPlan.Node> nodes, Predicate<RebootPlan.Node> matches, long max, RebootStage stage) {
+        long count = 0;
+        for (int i = 0; i < nodes.size() && count < max; i++) {
+            if (matches.test(nodes.get(i))) {
+                nodes.set(i, nodes.get(i).in(stage, nowMillis, "").seen(nowMillis));
+                count++;
+            }
+        }
+        return count;
+    }
+
     private RebootPlan.Node whileSilent(RebootPlan.Node node) {
+        if (node.stage() == RebootStage.WAITING && !node.boot().isEmpty()) { // it has just given up its turn
+            return node.postponed(nowMillis, "");
+        }
         if (node.stage() == RebootStage.WAITING || node.stage().isFinal()) {
             return node;
         }
@@ -129,17 +193,22 @@ final class RebootSteps {
     private RebootPlan.Node advance(RebootPlan.Node node, Probe probe) {
         return switch (node.stage()) {
             case CLOSING -> close(node, probe);
-            case EMPTYING, BLOCKED -> empty(node, probe);
+            case EMPTYING, BLOCKED -> node.isPostponed() ? node.with(describePostponed(probe)) : empty(node, probe);
             case REBOOTING -> reboot(node, probe);
             case CHECKING -> check(node, probe);
             case OPENING -> {
                 boolean hasFollower =
                         !plan.hibernates() && plan.count(RebootStage.CLOSING) + plan.count(RebootStage.EMPTYING) > 0;
-                yield hasFollower && nowMillis - node.sinceMillis() < HEAD_START_MILLIS
+                yield hasFollower
+                                && nowMillis - node.sinceMillis()
+                                        < (plan.count(RebootStage.CLOSING) > 0
+                                                ? MAX_HEAD_START_MILLIS
+                                                : HEAD_START_MILLIS)
                         ? node
                         : order(node, Kind.RESTORE, RebootStage.DONE);
             }
-            case REOPENING -> order(node, Kind.RESTORE, RebootStage.SKIPPED);
+            case REOPENING ->
+                order(node, Kind.RESTORE, plan.stop().isEmpty() ? RebootStage.WAITING : RebootStage.SKIPPED);
             case WAITING, DONE, SKIPPED, FAILED -> node;
         };
     }
@@ -153,6 +222,15 @@ final class RebootSteps {
         if (isLate(node.sinceMillis())) {
             return failed(node, "has not begun its drain: " + node.detail());
         }
+        if (probe.isSearching()) {
+            return node.with("checks whether its jobs can leave");
+        }
+        boolean isBlocked = !probe.blockers().isEmpty();
+        if (isBlocked
+                && node.boot().isEmpty()
+                && (plan.count(RebootStage.WAITING) > 0 || !plan.stop().isEmpty())) {
+            return node.postponed(nowMillis, describePostponed(probe));
+        }
         RebootPlan.Node known = !node.boot().isEmpty()
                 ? node
                 : new RebootPlan.Node(
@@ -164,7 +242,14 @@ final class RebootSteps {
                         probe.availability(),
                         probe.reason(),
                         "");
-        return order(known, Kind.DRAIN, RebootStage.EMPTYING);
+        return isBlocked
+                ? order(known, Kind.DRAIN_WITHOUT_STORING, RebootStage.BLOCKED)
+                : order(known, Kind.DRAIN, RebootStage.EMPTYING);
+    }
+
+    private static String describePostponed(Probe probe) {
+        return "stays open until its turn"
+                + (probe.blockers().isEmpty() ? "" : "; " + describe(probe.blockers(), probe.until()));
     }
 
     private RebootPlan.Node empty(RebootPlan.Node node, Probe probe) {
@@ -179,7 +264,13 @@ final class RebootSteps {
             return node.in(RebootStage.REOPENING, nowMillis, "");
         }
         if (needs.isEmpty() && node.stage() == RebootStage.BLOCKED) {
-            return node.with("is empty, and waits for its turn");
+            // A leader of release 0.3 may have closed too many nodes.
+            return freeReboots-- > 0
+                    ? node.in(RebootStage.EMPTYING, nowMillis, "")
+                    : node.with("is empty, and waits for its turn");
+        }
+        if (node.stage() == RebootStage.BLOCKED && plan.hibernates() && probe.canBeEmptied() && !probe.storesJobs()) {
+            return order(node, Kind.DRAIN, RebootStage.EMPTYING);
         }
         if (needs.isEmpty()) {
             probe.emptying().warnings().stream()
@@ -190,7 +281,7 @@ final class RebootSteps {
                     .forEach(warnings::add);
             return order(node.in(RebootStage.REBOOTING, nowMillis, ""), Kind.RESTART, RebootStage.REBOOTING);
         }
-        String text = describe(needs, probe.until());
+        String text = describe(probe.blockers().isEmpty() ? needs : probe.blockers(), probe.until());
         if (node.stage() == RebootStage.EMPTYING && needs.stream().anyMatch(NodeNeed::underWay)) {
             return node.in(RebootStage.EMPTYING, nowMillis, text);
         }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.requeue;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,7 +14,10 @@ import org.fulcrum.runtime.node.slurm.SlurmWatch;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
 
-/** Finds what Slurm and the handovers still need this machine for. Does not ask the controller. Thread-safe. */
+/**
+ * Finds what Slurm and the handovers still need this machine for. Only {@link #allocationsWithoutScript} asks the
+ * controller. Thread-safe.
+ */
 public final class SlurmNeeds {
     private final Requeues requeues;
     private final SlurmWatch watch;
@@ -70,6 +74,29 @@ public final class SlurmNeeds {
         return SlurmController.hasLocalProcess("fulcrum-epilog")
                 ? List.of(new NodeNeed(NodeNeed.Kind.JOB, "", "the Epilog of a job that has left has not ended", true))
                 : List.of();
+    }
+
+    /**
+     * Returns the allocations that may have no process on this node, as those of salloc, besides the given jobs of
+     * Fulcrum.
+     */
+    public List<NodeNeed> allocationsWithoutScript(List<Job> known) throws IOException {
+        Optional<SlurmNode> node = watch.node();
+        return node.isEmpty()
+                ? List.of()
+                : SlurmController.jobs(
+                                "--states=RUNNING,SUSPENDED",
+                                "--nodelist=" + node.get().name())
+                        .stream()
+                        .filter(job -> !job.isBatch() || job.demands().nodeCount() > 1)
+                        .filter(job ->
+                                known.stream().noneMatch(own -> own.slurmId().equals(job.id())))
+                        .map(job -> new NodeNeed(
+                                NodeNeed.Kind.JOB,
+                                Job.SLURM_PREFIX + job.id(),
+                                (job.isBatch() ? "has several nodes, but no job network" : "is interactive")
+                                        + "; wait for its end, or cancel it"))
+                        .toList();
     }
 
     /** Returns the need of a node on which Slurm may start jobs. A drain of the jobs ends this need. */

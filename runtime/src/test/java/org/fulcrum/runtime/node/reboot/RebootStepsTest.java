@@ -24,6 +24,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.cluster.codec.WireCodec;
 import org.fulcrum.runtime.node.archive.PackedJson;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class RebootStepsTest {
     private final Map<String, Machine> machines = new TreeMap<>();
     private final List<String> rebooted = new ArrayList<>();
     private long nowMillis = 1;
-    private long maxOff;
+    private long maxClosed;
     private RebootPlan plan = start(1, "n1", "n2", "n3");
 
     private static final class Machine {
@@ -46,6 +47,8 @@ class RebootStepsTest {
         private int movableJobs = 2;
         private boolean hasStuckJob;
         private boolean isDrained;
+        private boolean storesJobs;
+        private boolean hasForecast = true;
         private boolean isHealthy = true;
         private Probe.Check check = Probe.Check.NOT_RUN;
 
@@ -66,13 +69,21 @@ class RebootStepsTest {
                     "",
                     "",
                     check,
-                    "no disk");
+                    "no disk",
+                    hasForecast
+                            ? new Probe.Forecast(
+                                    true,
+                                    needs.stream()
+                                            .filter(need -> !need.underWay())
+                                            .toList(),
+                                    storesJobs)
+                            : null);
         }
     }
 
     private RebootPlan start(int atOnce, String... names) {
         Stream.of(names).forEach(name -> machines.put(name, new Machine()));
-        return RebootPlan.of(new RebootOrder(List.of(names), atOnce, false, ""), "n1", "root", nowMillis);
+        return RebootPlan.of(new RebootOrder(List.of(names), atOnce, true, ""), "n1", "root", nowMillis);
     }
 
     private Machine machine(String name) {
@@ -93,10 +104,10 @@ class RebootStepsTest {
             RebootSteps.Turn turn = RebootSteps.next(plan, probes, nowMillis, TIMEOUT);
             plan = turn.plan();
             turn.orders().stream().filter(_ -> !losesOrder.getAsBoolean()).forEach(this::carryOut);
-            maxOff = Math.max(
-                    maxOff,
-                    machines.values().stream()
-                            .filter(machine -> machine.offSeconds > 0)
+            maxClosed = Math.max(
+                    maxClosed,
+                    plan.nodes().stream()
+                            .filter(node -> machine(node.name()).isDrained && node.stage() != RebootStage.OPENING)
                             .count());
         }
     }
@@ -108,7 +119,10 @@ class RebootStepsTest {
     private void carryOut(RebootSteps.Order order) {
         Machine machine = machine(order.node().name());
         switch (order.kind()) {
-            case DRAIN -> machine.isDrained = true;
+            case DRAIN, DRAIN_WITHOUT_STORING -> {
+                machine.isDrained = true;
+                machine.storesJobs = order.kind() == RebootSteps.Kind.DRAIN;
+            }
             case RESTORE -> machine.isDrained = false;
             case CHECK -> machine.check = machine.isHealthy ? Probe.Check.PASSED : Probe.Check.FAILED;
             case RESTART -> {
@@ -132,18 +146,21 @@ class RebootStepsTest {
     }
 
     @Property(tries = 200)
-    void eachNodeRebootsOnceAndFewAreOffTogether(
+    void eachNodeRebootsOnceAndFewAreClosedTogether(
             @ForAll @IntRange(min = 1, max = 4) int atOnce, @ForAll Random random) {
         rebooted.clear();
-        maxOff = 0;
+        maxClosed = 0;
         plan = start(atOnce, "n1", "n2", "n3", "n4", "n5");
-        machines.values().forEach(machine -> machine.hasStuckJob = random.nextBoolean());
-        run(60, () -> random.nextInt(3) == 0);
+        machines.values().forEach(machine -> machine.hasForecast = random.nextInt(5) > 0);
+        for (int round = 0; round < 4; round++) {
+            machines.values().forEach(machine -> machine.hasStuckJob = random.nextInt(4) > 0);
+            run(random.nextInt(60), () -> random.nextInt(3) == 0);
+        }
         machines.values().forEach(machine -> machine.hasStuckJob = false);
         run(300, () -> random.nextInt(3) == 0);
         assertEquals("DONE DONE DONE DONE DONE", stages());
         assertEquals(List.copyOf(machines.keySet()), rebooted.stream().sorted().toList());
-        assertTrue(maxOff <= atOnce && machines.values().stream().noneMatch(machine -> machine.isDrained));
+        assertTrue(maxClosed <= atOnce && machines.values().stream().noneMatch(machine -> machine.isDrained));
     }
 
     @Test
@@ -157,6 +174,34 @@ class RebootStepsTest {
         machine("n1").hasStuckJob = false;
         run(20);
         assertEquals(List.of("n2", "n3", "n1"), rebooted);
+    }
+
+    @Test
+    void blockedNodesCloseOneAtATimeAndStoreNoJob() {
+        machines.values().forEach(machine -> machine.hasStuckJob = true);
+        machine("n3").movableJobs = 999;
+        run(600);
+        assertEquals(
+                List.of("BLOCKED BLOCKED BLOCKED", 1L, 2), List.of(stages(), maxClosed, machine("n1").movableJobs));
+        assertTrue(machines.values().stream().noneMatch(machine -> machine.storesJobs));
+
+        machine("n3").hasStuckJob = false;
+        run(5);
+        assertTrue(machine("n3").storesJobs);
+    }
+
+    @Test
+    void nodeWhoseBlockerEndsTakesTheTurnOfABlockedNode() {
+        machines.values().forEach(machine -> machine.hasStuckJob = true);
+        run(60);
+        machine("n2").hasStuckJob = false;
+        run(60);
+        assertEquals(List.of("BLOCKED DONE BLOCKED", 1L), List.of(stages(), maxClosed));
+
+        plan = plan.stopped("cancelled");
+        run(5);
+        assertEquals("SKIPPED DONE SKIPPED", stages());
+        assertTrue(machines.values().stream().noneMatch(machine -> machine.isDrained));
     }
 
     @Test

@@ -36,8 +36,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Each node runs its own reboot.command and reboot.check. The reboot continues without you, and stops at the",
-            "first node that fails its check or does not return. A node whose job cannot leave waits for that job's end,",
-            "and the next node has its turn meanwhile. Requires the role admin; --status requires viewer.",
+            "first node that fails its check or does not return. A node whose job cannot leave has its turn last, and",
+            "then waits for that job's end. Requires the role admin; --status requires viewer.",
             "",
             "Exit status: 0 ordered, running or done; 1 refused, cancelled or failed.",
             "",
@@ -129,6 +129,7 @@ public final class RebootVerb extends Verb {
             return ExitStatus.REFUSED;
         }
         warn("each node's plan assumes that the other nodes are as they are now");
+        warn("a node with a job that stays has its turn last, and the reboot then waits for the end of that job");
         return forEach(new Targets(order.nodes(), true), node -> {
             if (!json()) {
                 out().println(node + ":");
