@@ -18,7 +18,7 @@
 
 #include "job_state.h"
 
-enum { POLL_MILLIS = 500 };
+enum { POLL_MILLIS = 500, DELAY_MILLIS = 2000 };
 
 static bool starts_with(const char *text, const char *start)
 {
@@ -110,20 +110,27 @@ static void signal_tasks(const char *job, int number)
 static __attribute__((noreturn)) void hold(const sigset_t *all, const char *job, const char *part)
 {
 	struct pollfd sources[2] = {{signalfd(-1, all, SFD_CLOEXEC), POLLIN, 0}, {-1, POLLIN, 0}};
-	bool is_ending = false, is_first = strcmp(job, part) == 0;
+	bool is_ending = false, owes_signal = false, is_first = strcmp(job, part) == 0;
 	struct signalfd_siginfo info;
 
-	while (!is_ending || sources[1].fd >= 0) {
+	while (!is_ending || owes_signal || sources[1].fd >= 0) {
 		bool is_missing = !is_first && sources[1].fd < 0;
 
 		if (is_missing)
 			sources[1].fd = (int)syscall(SYS_pidfd_open, job_state_ask(part).pid, 0);
-		if (poll(sources, 2, is_missing ? POLL_MILLIS : -1) <= 0)
+		/* A preemption begins with SIGTERM, and the tasks must be stored alive. */
+		if (owes_signal && !job_state_delays_signal()) {
+			owes_signal = false;
+			signal_tasks(job, SIGTERM);
+			continue;
+		}
+		if (poll(sources, 2, owes_signal ? DELAY_MILLIS : is_missing ? POLL_MILLIS : -1) <= 0)
 			continue;
 		if (sources[0].revents != 0 && read(sources[0].fd, &info, sizeof(info)) > 0) {
 			is_ending |= info.ssi_signo == SIGTERM;
+			owes_signal |= info.ssi_signo == SIGTERM && !is_first;
 			/* A requeue sends these two, while the first part may still run. */
-			if (!is_first || (info.ssi_signo != SIGTERM && info.ssi_signo != SIGCONT))
+			if (info.ssi_signo != SIGTERM && (!is_first || info.ssi_signo != SIGCONT))
 				signal_tasks(job, (int)info.ssi_signo);
 		}
 		if (sources[1].revents != 0) {

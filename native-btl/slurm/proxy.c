@@ -29,7 +29,7 @@
 #define ARRIVAL "FULCRUM_ARRIVAL"
 
 enum { LAUNCHER_WORDS = 6, POLL_MILLIS = 250, ARRIVAL_TIMEOUT_SECONDS = 1800 };
-enum { EXIT_CANNOT_EXECUTE = 126 };
+enum { EXIT_CANNOT_EXECUTE = 126, EXIT_SIGNAL_BASE = 128 };
 
 /* The words of fulcrum-run, followed by those of the interpreter. */
 static char **command;
@@ -171,11 +171,20 @@ static void report_arrival(void)
 		fprintf(stderr, "fulcrum: the job has continued on %s; Slurm's line about its requeue is no error\n", node);
 }
 
-/* Stands in for a script that has started in an earlier allocation. The node reports its status. */
+/* Returns whether a status is the end of the job. Fulcrum itself kills a job that has left, or that will restart. */
+static bool is_final(int status)
+{
+	bool is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+
+	return status >= 0 && !(is_killed && (leaving_has_begun() || ticket_may_be_protected()));
+}
+
+/* Stands in for a script that has started in an earlier allocation. The node reports its status, unless it is down. */
 static __attribute__((noreturn)) void follow_moved_job(int signals, const char *id)
 {
 	time_t last_news = now_seconds();
 	bool has_arrived = false, has_holders = false;
+	int status = -1;
 
 	output_remember();
 	for (;;) {
@@ -194,8 +203,15 @@ static __attribute__((noreturn)) void follow_moved_job(int signals, const char *
 			exit(state.exit_status);
 		if (state.has_ended)
 			errx(EX_UNAVAILABLE, "job %s has ended, and its status is lost", id);
-		if (state.pid > 0)
+		if (!state.has_answered && is_final(status))
+			exit(WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_SIGNAL_BASE + WTERMSIG(status));
+		if (state.pid > 0) {
+			int status_file = job_state_open_status();
+
 			follow(signals, state.pid);
+			status = job_state_read_status(status_file, state.pid);
+			close(status_file);
+		}
 		if (state.pid > 0 || state.is_moving)
 			last_news = now_seconds();
 		if (now_seconds() - last_news > ARRIVAL_TIMEOUT_SECONDS)
@@ -250,6 +266,8 @@ void proxy_run(char **argv)
 	prctl(PR_SET_NAME, "fulcrum-slurm"); /* BatchProxy.java searches this name */
 	if (id == NULL && ticket_network_job() != NULL)
 		script = start_in_network(ticket_network_job());
+	if (id == NULL)
+		ticket_check_total_time();
 	if (id == NULL && script < 0)
 		script = witness_start(start_script);
 	else

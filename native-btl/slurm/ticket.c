@@ -21,7 +21,7 @@
 
 enum { ANSWER_TIMEOUT_MILLIS = 45000, FIRST_START_TIMEOUT_MILLIS = 3000, TIMEOUT_SECONDS = 1800, POLL_SECONDS = 2 };
 
-enum { ID_BYTES = 64 };
+enum { CHECK_TIMEOUT_MILLIS = 10000, ID_BYTES = 64 };
 
 /* LATER means that the node works, but cannot decide yet. */
 enum reply { SILENCE, LATER, ANSWER };
@@ -104,12 +104,22 @@ static const char *await_decision(const char *verb)
 	return job[0] == '\0' ? NULL : job;
 }
 
+static bool is_set(const char *variable)
+{
+	return *(getenv(variable) ?: "") != '\0';
+}
+
 const char *ticket_awaited_job(void)
 {
 	const char *reservation = getenv("SLURM_JOB_RESERVATION") ?: "";
 
 	if (strncmp(reservation, RESERVATION_PREFIX "j-", strlen(RESERVATION_PREFIX "j-")) == 0)
 		return reservation + strlen(RESERVATION_PREFIX);
+	if (is_set("FULCRUM_RESUME")) {
+		if (await_decision("slurm-start") == NULL)
+			errx(EX_UNAVAILABLE, "this node cannot continue job %s now", getenv("FULCRUM_RESUME"));
+		return job;
+	}
 	if (getenv("SLURM_RESTART_COUNT") != NULL)
 		return await_decision("slurm-start");
 	if (ask_node("slurm-start", FIRST_START_TIMEOUT_MILLIS) != ANSWER && strcmp(getenv("FULCRUM_NETWORK") ?: "", "on") == 0)
@@ -122,21 +132,28 @@ bool ticket_is_of_restart(void)
 	return restarts;
 }
 
-static bool wants_protection(void)
+bool ticket_may_be_protected(void)
 {
-	return *(getenv("FULCRUM_PROTECT") ?: "") != '\0';
+	return is_set("FULCRUM_PROTECT") || is_set("FULCRUM_RESUME");
+}
+
+void ticket_check_total_time(void)
+{
+	if (is_set("FULCRUM_TOTAL_TIME") && ask_node("slurm-total-time", CHECK_TIMEOUT_MILLIS) != ANSWER)
+		fputs("fulcrum: despite FULCRUM_TOTAL_TIME, the job may end at its time limit, because the node has not answered\n",
+		      stderr);
 }
 
 const char *ticket_stored_job(void)
 {
-	return wants_protection() ? await_decision("slurm-killed") : NULL;
+	return ticket_may_be_protected() ? await_decision("slurm-killed") : NULL;
 }
 
 bool ticket_job_is_aborted(void)
 {
 	enum reply reply = SILENCE;
 
-	while (wants_protection() && (reply = ask_node("slurm-signal", ANSWER_TIMEOUT_MILLIS)) == LATER)
+	while (ticket_may_be_protected() && (reply = ask_node("slurm-signal", ANSWER_TIMEOUT_MILLIS)) == LATER)
 		sleep(POLL_SECONDS);
 	return reply == ANSWER && restarts;
 }

@@ -22,4 +22,10 @@ const char *ticket_stored_job(void);
 /* After SIGTERM: returns whether Slurm has requeued a protected job. The node has then killed the job's processes. */
 bool ticket_job_is_aborted(void);
 
+/* Returns whether the job has asked for protection, or continues a stored job that may have done so. */
+bool ticket_may_be_protected(void);
+
+/* After the decision about the job network: prints a warning if the job may not get the total time that it asks for. */
+void ticket_check_total_time(void);
+
 #endif

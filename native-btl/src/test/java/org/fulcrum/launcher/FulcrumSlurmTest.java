@@ -111,6 +111,23 @@ class FulcrumSlurmTest {
     }
 
     @Test
+    void scriptWithATotalTimeGetsAWarningWithoutANode() throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            FakeNode.Run run = runBatch(node, "FULCRUM_TOTAL_TIME=90", "exit 7");
+            assertTrue(run.status() == 7 && run.errors().contains("may end at its time limit"), run::toString);
+        }
+    }
+
+    @Test
+    void scriptDoesNotStartInPlaceOfAStoredJob() throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            node.answer("{\"ok\":true,\"job\":\"\"}\n");
+            FakeNode.Run run = runBatch(node, "FULCRUM_RESUME=j-abc", "echo started");
+            assertEquals(List.of(69, ""), List.of(run.status(), run.output()));
+        }
+    }
+
+    @Test
     void prologSucceedsWithoutANode() throws Exception {
         try (FakeNode node = new FakeNode(directory)) {
             assertEquals(

@@ -78,13 +78,13 @@ class FullSlurmTest extends SlurmSite {
     @Test
     void jobThatItsUserStoresGainsNoPriority() throws IOException {
         try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
-            String user = "setpriv --reuid=nobody --regid=nogroup --clear-groups ";
-            run(user + "fulcrum hibernate " + job.name());
+
+            run(AS_USER + "fulcrum hibernate " + job.name());
             assertContains("it is held in Slurm", run("fulcrum jobs"));
             fillCluster(600);
             run("scontrol release " + job.id());
             assertTrue(Long.parseLong(job.field("PriorityLong")) < Placeholder.TOP_PRIORITY - 2);
-            run("scancel --name filler; " + user + "fulcrum resume " + job.name() + " || true");
+            run("scancel --name filler; " + AS_USER + "fulcrum resume " + job.name() + " || true");
             job.awaitSettled();
             assertEndsOn(job.field("NodeList"), job);
         }
@@ -246,5 +246,83 @@ class FullSlurmTest extends SlurmSite {
         run("scontrol update NodeName=n1 State=DRAIN Reason=fan");
         assertContains("by Slurm: fan", run("fulcrum undrain n1"));
         run("scontrol update NodeName=n1 State=RESUME");
+    }
+
+    @Test
+    void userCannotRenewTheLimitByClaimingARequeue() throws IOException {
+        String claim = "SLURM_RESTART_COUNT=9 sh -c 'SLURM_TASK_PID=$$ exec " + lab.stateDirectory()
+                + "/bin/fulcrum-slurm /bin/touch claimed'; sleep 600";
+        try (BatchJob job = new BatchJob(lab, "-t 20", BatchJob.PAUSE + claim)) {
+            run("scontrol update JobId=" + job.id() + " EndTime=now+1130");
+            job.migrate("n2").requireSuccess();
+            job.resume();
+            job.await("claimed");
+            assertEquals("19:00", job.field("TimeLimit"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "fulcrum hibernate slurm/$j; scontrol hold $j",
+                "scontrol hold $j; fulcrum hibernate slurm/$j",
+                "scontrol hold $j; fulcrum drain n1 --jobs --hibernate --wait"
+            })
+    void holdOfAnAdministratorOutlastsTheResumeOfAUser(String commands) throws IOException {
+        try (BatchJob job = new BatchJob(lab, "-t 20", SCRIPT)) {
+            run("set -e; j=" + job.id() + "; " + commands);
+            assertContains("until an administrator", attempt(AS_USER + "fulcrum resume --force " + job.name()));
+            assertEquals("PENDING 0", job.field("State", "PriorityLong"));
+            run("scontrol release " + job.id());
+            job.awaitSettled();
+            assertEndsOn(job.field("NodeList"), job);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, 'scontrol release '", "10, fulcrum resume slurm/"})
+    void storedJobKeepsANewTimeLimitButItsUserCannotRaiseIt(int minutes, String resume) throws IOException {
+        try (BatchJob job = new BatchJob(lab, "-t 20", SCRIPT)) {
+            String update = "scontrol update JobId=" + job.id() + " TimeLimit=";
+            run("fulcrum hibernate " + job.name());
+            assertContains("only an administrator", attempt(AS_USER + update + 30));
+            run((minutes < 20 ? AS_USER : "") + update + minutes + " && " + resume + job.id());
+            job.awaitSettled();
+            assertEquals(minutes + ":00", job.field("TimeLimit"));
+        }
+    }
+
+    @Test
+    void slowResumeCostsNoTime() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "-t 2 -x n2,n3", SCRIPT)) {
+            run("fulcrum hibernate " + job.name());
+            new NodeRuntime(lab, "n1").setFaultPoint("JOB_TAKEN", "hold");
+            run("scontrol release " + job.id());
+            job.awaitFields("RUNNING 7:00", "State", "TimeLimit");
+            long left = Long.parseLong(job.field("admin_comment").replaceFirst(".*left=(\\d+).*", "$1"));
+            run("sleep 15");
+            release();
+            job.awaitSettled();
+            long gained =
+                    Long.parseLong(run("echo $(($(SLURM_TIME_FORMAT=%s squeue -h -o %e-%S -j " + job.id() + ")))"))
+                            - left;
+            assertTrue(gained >= 15 && gained < 60, () -> "the job has gained " + gained + " s");
+            assertEndsOn("n1", job);
+        }
+    }
+
+    @Test
+    void requeuedScriptWaitsWhileTheCheckpointDirectoryFails() throws IOException {
+        String store = run("ls -d " + lab.stateDirectory() + "/checkpoints/*");
+        try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
+            run("fulcrum hibernate " + job.name() + "; scontrol update AdminComment=lost JobId=" + job.id());
+            run("mv " + store + " " + store + ".away; scontrol release " + job.id());
+            try {
+                awaitText("waits for the checkpoint directory", "cat " + lab.stateDirectory() + "/n*/*.log");
+            } finally {
+                run("mv " + store + ".away " + store + "; scontrol update AdminComment= JobId=" + job.id());
+            }
+            assertEndsOn(job.field("NodeList"), job);
+        }
     }
 }

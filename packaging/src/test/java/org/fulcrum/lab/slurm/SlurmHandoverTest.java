@@ -215,6 +215,39 @@ class SlurmHandoverTest extends SlurmSite {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"step() { srun true; }; ", "step() { s\\run true; }; step; "})
+    void stepThatIsDueDuringTheHandoverSucceeds(String definition) throws IOException {
+        try (BatchJob job = new BatchJob(lab, "", definition + PAUSE + "step")) {
+            job.migrate("n3").requireSuccess();
+            job.migrate("n1").requireSuccess();
+            CompletableFuture<Lab.CommandResult> move = holdAt("SLURM_REQUEUED", job);
+            job.resume();
+            awaitOutput("", "n1", "pgrep -u nobody -x bash");
+            release();
+            Lab.CommandResult unusedResult = move.join();
+            job.awaitFields("COMPLETED", "State");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--export=ALL,FULCRUM_PROTECT=1h"})
+    void movedJobEndsWhileTheRuntimeIsDown(String options) throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, "n2");
+        try (BatchJob job = new BatchJob(lab, options, SCRIPT)) {
+            job.migrate("n2").requireSuccess();
+            awaitOutput("1", "n2", "ls -l /proc/$(pgrep -ox fulcrum-slurm)/fd | grep -c status");
+            BatchJob.shell(lab, "n2", "kill $(cat " + lab.stateDirectory() + "/n2/runtime.pid)");
+            runtime.awaitEnd();
+            try {
+                job.resume();
+                job.awaitFields("FAILED " + (5 << 8), "State", "exit_code");
+            } finally {
+                runtime.start("n1", "n3");
+            }
+        }
+    }
+
     private static void assertStays(BatchJob job, String cause) {
         Lab.CommandResult refused = job.migrate("n2");
         assertTrue(refused.errors().contains(cause), refused.text() + refused.errors());

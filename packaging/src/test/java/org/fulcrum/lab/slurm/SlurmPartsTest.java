@@ -1,16 +1,21 @@
 package org.fulcrum.lab.slurm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.fulcrum.lab.NodeRuntime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives jobs with a job network new allocations. */
 @Tag("runtime.job")
@@ -104,6 +109,90 @@ class SlurmPartsTest extends SlurmSite {
 
             assertTrue(Collections.disjoint(boots, List.of(lab.bootOf("n1"), lab.bootOf("n2"))));
             assertEnds(job.field("NodeList"), "ID ID n1 n1 n2 n2", job);
+        }
+    }
+
+    @Test
+    void jobWithTwoNodesStaysOutOfAReservation() throws IOException {
+        try (BatchJob job = new BatchJob(lab, TWO_NODES + " -t 20", STEPS)) {
+            run(
+                    "scontrol create reservation ReservationName=course Nodes=n3 Users=root StartTime=now+10minutes Duration=60");
+            String answer = attempt(AS_USER + "fulcrum migrate --job " + job.name() + "/n2 n3");
+            run("scontrol delete ReservationName=course");
+            assertContains("outside of reservations", answer);
+            assertContains(
+                    "only for a job that changes", attempt(AS_USER + "sbatch --reservation fulcrum-j-a --wrap true"));
+            assertEnds("n[1-2]", "ID ID n1 n1 n2 n2", job);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void tasksOfAPreemptedJobGetSigtermOnlyIfTheJobCannotBeStored(boolean canBeStored) throws IOException {
+        try (Closeable _ = configure(
+                        "PreemptType=preempt/partition_prio",
+                        "PreemptMode=REQUEUE",
+                        "PartitionName=low Nodes=n1,n2 PriorityTier=0 GraceTime=40");
+                BatchJob job = new BatchJob(
+                        lab,
+                        TWO_NODES + " -t 20 -p low" + (canBeStored ? "" : " --open-mode truncate"),
+                        STEPS.replace("USR1", "TERM"))) {
+            job.submit("-w n1 --exclusive -J filler -o /dev/null --wrap 'touch urgent'");
+            job.await(canBeStored ? "urgent" : "signal1");
+            if (canBeStored) {
+                assertEnds("n[1-2]", "ID ID n1 n1 n2 n2", job);
+                assertFalse(Files.exists(job.file("signal1")));
+            } else {
+                assertEquals("RUNNING 0", job.field("State", "RestartCnt"));
+                job.resume();
+            }
+        }
+    }
+
+    /** Stores a job, and lets it end in Slurm: its next proxy is killed while the checkpoint directory is away. */
+    private void failInSlurm(BatchJob job) {
+        String store = run("ls -d " + lab.stateDirectory() + "/checkpoints/*");
+        run("fulcrum hibernate " + job.name() + " && mv " + store + " " + store + ".away; scontrol release "
+                + job.id());
+        try {
+            awaitOutput("1", "n1", "pgrep -cx fulcrum-witness");
+            BatchJob.shell(lab, "n1", "kill -KILL $(pgrep -ox fulcrum-slurm)");
+            awaitOutput("", "n3", "squeue -h");
+        } finally {
+            run("mv " + store + ".away " + store);
+        }
+    }
+
+    @Test
+    void storedJobResumesAfterItHasFailedInSlurm() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "-t 20 -x n2,n3", SCRIPT)) {
+            failInSlurm(job);
+            run(AS_USER + "fulcrum resume " + job.name());
+            assertEndsOn("n1", job);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, FULCRUM_PROTECT=", "1, FULCRUM_PROTECT=1h", "2, FULCRUM_NETWORK=on"})
+    void newSlurmJobContinuesAJobThatSlurmHasForgotten(int nodes, String variable) throws IOException {
+        String options = (nodes == 1 ? "-x n2,n3" : "-w n1,n2 -N2 -n2 -x n3") + " --export=ALL," + variable;
+        try (BatchJob job = new BatchJob(lab, options, nodes == 1 ? BatchJob.PAUSE + "echo continued" : STEPS)) {
+            failInSlurm(job);
+            try (Closeable _ = configure("MinJobAge=2")) {
+                awaitText("Invalid job id", "squeue -t all -j " + job.id());
+            }
+            String advice = attempt(AS_USER + "fulcrum resume " + job.name());
+            assertContains("`sbatch ", advice);
+            String arguments = advice.replaceFirst("(?s).*`sbatch (.*?)`.*", "$1");
+            attempt("sbatch --wait -o " + job.file("foreign") + " " + arguments);
+            assertContains("no stored job of this user", job.text("foreign"));
+
+            String next = job.submit("-t 20 " + arguments);
+            awaitText("running", "fulcrum jobs slurm/" + next);
+            job.resume();
+            awaitOutput("COMPLETED", "n3", "squeue -h -t all -o %T -j " + next);
+            assertEquals(job.id(), job.text("starts"));
+            assertContains(nodes == 1 ? "continued" : "n1 n1 n2 n2", job.text("out"));
         }
     }
 }

@@ -37,6 +37,9 @@ abstract class SlurmSite {
     static final String SCRIPT =
             "echo kept >/tmp/note$$; echo before; " + PAUSE + "echo after $(hostname) $(cat /tmp/note$$); exit 5";
 
+    /** Runs the rest of a command as the user of the jobs. */
+    static final String AS_USER = "setpriv --reuid=nobody --regid=nogroup --clear-groups ";
+
     final Lab lab;
 
     SlurmSite(String name, String... options) {

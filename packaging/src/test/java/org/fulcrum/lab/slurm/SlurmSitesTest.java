@@ -2,6 +2,7 @@ package org.fulcrum.lab.slurm;
 
 import static org.fulcrum.lab.slurm.BatchJob.PAUSE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.Closeable;
@@ -159,6 +160,44 @@ class SlurmSitesTest extends SlurmSite {
                     .find());
             assertEndsOn("n1", job);
             assertContains("2 of 2 nodes done", run("fulcrum reboot --status --wait"));
+        }
+    }
+
+    @Test
+    void rebootClosesOnlyOneOfTwoBlockedNodes() throws IOException {
+        run("for node in n1 n2; do salloc -Q --no-shell -J filler -w $node; done");
+        try (BatchJob job = new BatchJob(lab, "-t 20", SCRIPT)) {
+            run("fulcrum reboot n1,n2 --hibernate");
+            awaitOutput("2", "n3", "fulcrum reboot --status | grep -c 'blocked.*is interactive'");
+            awaitOutput("n2", "n3", "sinfo -h -t drain -o %N");
+            run("fulcrum reboot --cancel --wait");
+            assertEndsOn("n1", job);
+        }
+    }
+
+    @Test
+    void jobIsNotStoredAfterThePreemptionHasKilledItsStep() throws IOException {
+        try (Closeable _ = allowPreemption(60);
+                BatchJob job = new BatchJob(
+                        lab, "-p low -c 2 -t 20", "srun sh -c 'touch ready; exec sleep 600'; exec sleep 600")) {
+            job.submit("-p high -J filler -o /dev/null --wrap 'exec sleep 600'");
+            awaitText("may have killed its srun", "fulcrum events");
+        }
+    }
+
+    @Test
+    void userLearnsAtOnceOfARequestThatHasNoEffect() throws IOException {
+        String submit = " sbatch --hold -J filler -o /dev/null --wrap true ";
+        assertContains("--export drops", attempt("FULCRUM_PROTECT=1m" + submit + "--export=NONE"));
+        assertContains("--export drops", attempt("FULCRUM_PROTECT=1m" + submit + "--export=PATH"));
+        assertContains("end at its time limit", attempt("FULCRUM_TOTAL_TIME=9 FULCRUM_PROXY=off" + submit));
+        assertFalse(attempt(submit + "--export=ALL,A=1; FULCRUM_PROTECT=1m" + submit + "--export=FULCRUM_PROTECT")
+                .contains("fulcrum"));
+        try (Closeable _ = configureNode("n1", "slurm.total.time=60");
+                BatchJob job = new BatchJob(
+                        lab, "-t 5 -N2 -w n1,n2 --export=ALL,FULCRUM_TOTAL_TIME=9,FULCRUM_NETWORK=yes", SCRIPT)) {
+            assertContains("because it has several nodes", job.text("err"));
+            assertContains("must be on or off", job.text("err"));
         }
     }
 

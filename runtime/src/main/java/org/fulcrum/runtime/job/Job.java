@@ -176,6 +176,24 @@ public record Job(
                 protection);
     }
 
+    /** Returns this job as a part of another Slurm job. */
+    public Job withSlurmId(String next) {
+        return new Job(
+                id,
+                name,
+                command,
+                uid,
+                user,
+                startedMillis,
+                epoch,
+                firstPid,
+                firstStartTicks,
+                keeperPid,
+                next,
+                parts,
+                protection);
+    }
+
     /** Returns the name of the file that receives the output after {@code --nohup}. */
     public String outputName() {
         return "fulcrum-" + id + ".out";

@@ -101,7 +101,9 @@ public record BatchProxy(int pid, JobGroups job, String step) {
         }
     }
 
-    /** Returns whether the job has had an allocation before this one. */
+    /**
+     * Returns whether the proxy claims an earlier allocation. A user can set this variable, so it must grant nothing.
+     */
     public boolean followsRequeue() {
         return !variable("SLURM_RESTART_COUNT").isEmpty();
     }

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.slurm;
 
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,12 @@ final class SlurmCommands {
 
     /** Returns the output of a command, or empty if the command fails with the given text. */
     static Optional<String> unless(String absence, String... words) throws IOException {
+        return unless(absence, Map.of(), words);
+    }
+
+    static Optional<String> unless(String absence, Map<String, String> variables, String... words) throws IOException {
         try {
-            return Optional.of(run(words));
+            return Optional.of(run(variables, words));
         } catch (SlurmException failed) {
             if (failed.mentions(absence)) {
                 return Optional.empty();
@@ -67,11 +72,22 @@ final class SlurmCommands {
         return run(words.toArray(String[]::new));
     }
 
+    /** Returns a separator for the fields of one answer, which no user can guess. */
+    static String newSeparator() {
+        return "|" + Long.toHexString(new SecureRandom().nextLong()) + "|";
+    }
+
     static String run(String... words) throws IOException {
+        return run(Map.of(), words);
+    }
+
+    /** Runs a command with further variables. Unlike its words, they are hidden from the node's users. */
+    static String run(Map<String, String> variables, String... words) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.environment().keySet().removeIf(KEPT_VARIABLE.asMatchPredicate().negate());
         builder.environment()
                 .putAll(Map.of("SLURM_TIME_FORMAT", "%s", "SLURM_BITSTR_LEN", "0", "FULCRUM_PROXY", "off"));
+        builder.environment().putAll(variables);
         Optional<ChildProcesses.Result> result = ChildProcesses.run(builder, TIMEOUT);
         // strip() would also remove the separator of squeue's fields.
         String output =

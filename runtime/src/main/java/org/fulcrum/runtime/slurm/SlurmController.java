@@ -6,6 +6,7 @@ import static org.fulcrum.runtime.slurm.SlurmCommands.unless;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -95,15 +96,14 @@ public final class SlurmController {
     /** Returns the jobs that some options of squeue select. */
     public static List<SlurmJob> jobs(String... options) throws IOException {
         int release = SlurmCommands.release();
-        String[] words = Stream.concat(
-                        Stream.of("squeue", "--all", "--noheader", "--Format=" + SlurmJob.format(release)),
-                        Stream.of(options))
+        String[] words = Stream.concat(Stream.of("squeue", "--all", "--noheader"), Stream.of(options))
                 .toArray(String[]::new);
-        return unless("Invalid job id", words)
-                .orElse("")
-                .lines()
-                .flatMap(line -> SlurmJob.parse(line, release).stream())
-                .toList();
+        String separator = SlurmCommands.newSeparator();
+        return SlurmJob.parse(
+                unless("Invalid job id", Map.of("SQUEUE_FORMAT2", SlurmJob.format(release, separator)), words)
+                        .orElse(""),
+                release,
+                separator);
     }
 
     /**
@@ -159,7 +159,13 @@ public final class SlurmController {
         if (!job.isRequeueable()) {
             update(job, "Requeue=1");
         }
-        run("scontrol", holds ? "requeuehold" : "requeue", "Incomplete", job.handle());
+        // requeuehold would turn an administrator's hold into one that the user can release.
+        run("scontrol", holds && !job.showsAdminHold() ? "requeuehold" : "requeue", "Incomplete", job.handle());
+    }
+
+    /** Puts a job that has ended back into the queue, and holds it. */
+    public static void requeueEnded(SlurmJob job) throws IOException {
+        run("scontrol", "requeuehold", job.handle());
     }
 
     /** Submits a small job for a node, with the proxy if the site adds that. Returns its id. */
@@ -181,9 +187,38 @@ public final class SlurmController {
         run(Stream.concat(Stream.of("scancel", "--quiet"), Stream.of(selection)).toList());
     }
 
-    /** Keeps a waiting job from starting, or allows its start. The latter also takes back a priority that was set. */
-    public static void setHeld(SlurmJob job, boolean isHeld) throws IOException {
-        run("scontrol", isHeld ? "hold" : "release", job.handle());
+    /** Keeps a waiting job from starting, with a user's hold. So an administrator's hold is never Fulcrum's own. */
+    public static void hold(SlurmJob job) throws IOException {
+        if (!job.isHeld()) {
+            run("scontrol", "uhold", job.handle());
+        }
+    }
+
+    /**
+     * Allows the start of a job, and takes back a priority that was set. A hold that Slurm shows as an administrator's
+     * stays.
+     */
+    public static void release(SlurmJob job) throws IOException {
+        if (job(job.id()).filter(SlurmJob::showsAdminHold).isEmpty()) {
+            run("scontrol", "release", job.handle());
+        }
+    }
+
+    /**
+     * Releases a job with the rights of its user. Returns false if Slurm denies that, as for any hold of an
+     * administrator.
+     */
+    public static boolean releaseAsOwner(SlurmJob job) throws IOException {
+        return unless(
+                        "denied",
+                        "setpriv",
+                        "--reuid=" + Integer.toUnsignedString(job.owner().uid()),
+                        "--regid=" + Integer.toUnsignedString(job.owner().gid()),
+                        "--clear-groups",
+                        "scontrol",
+                        "release",
+                        job.handle())
+                .isPresent();
     }
 
     /**

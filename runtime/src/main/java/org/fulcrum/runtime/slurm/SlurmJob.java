@@ -1,16 +1,16 @@
 package org.fulcrum.runtime.slurm;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.fulcrum.runtime.input.NodeList;
 
 /**
@@ -22,7 +22,7 @@ import org.fulcrum.runtime.input.NodeList;
  * @param state such as {@code RUNNING}
  * @param reason why the job waits
  * @param restarts number of requeues
- * @param isPreempted whether Slurm has chosen the running job for preemption
+ * @param isHeld whether the job has the priority 0
  */
 public record SlurmJob(
         String id,
@@ -35,7 +35,7 @@ public record SlurmJob(
         int restarts,
         boolean isBatch,
         boolean isRequeueable,
-        boolean isPreempted,
+        boolean isHeld,
         int nice,
         String nodeList,
         Demands demands,
@@ -85,10 +85,10 @@ public record SlurmJob(
      * @param minMinutes the value of {@code --time-min}
      * @param startSeconds the real or the expected start, since 1970
      * @param endSeconds the end of the job's time, since 1970
+     * @param preemptSeconds the start of the grace time of a preemption, since 1970
      */
-    public record Times(long limitMinutes, long minMinutes, long startSeconds, long endSeconds) {}
+    public record Times(long limitMinutes, long minMinutes, long startSeconds, long endSeconds, long preemptSeconds) {}
 
-    /** No field has free text of the job's user. An administrator's comment comes last. */
     private static final List<String> FIELDS = List.of(
             "JobID",
             "ArrayJobID",
@@ -103,6 +103,7 @@ public record SlurmJob(
             "BatchFlag",
             "Requeue",
             "PreemptTime",
+            "PriorityLong",
             "Nice",
             "HetJobID",
             "OverSubscribe",
@@ -120,8 +121,6 @@ public record SlurmJob(
             "ExcNodes",
             "Feature",
             "admin_comment");
-
-    private static final String SEPARATOR = "\u001f";
 
     /** From this release on, {@code OverSubscribe=NO} no longer means that the job has whole nodes. */
     private static final int RELEASE_WITH_EXCLUSIVE = 2605;
@@ -146,18 +145,30 @@ public record SlurmJob(
                 .toList();
     }
 
-    static String format(int release) {
-        return fields(release).stream().map(field -> field + ":" + SEPARATOR).collect(Collectors.joining(","));
+    static String format(int release, String separator) {
+        return fields(release).stream().map(field -> field + ":" + separator).collect(Collectors.joining(","));
     }
 
-    /** Reads a line of {@code squeue}. Returns empty for other lines, such as warnings. */
-    static Optional<SlurmJob> parse(String line, int release) {
+    /**
+     * Reads the output of {@code squeue}. Only the separator counts, because a user can put line breaks into a field.
+     * Warnings in front of a job are skipped.
+     */
+    static List<SlurmJob> parse(String output, int release, String separator) throws SlurmException {
         List<String> names = fields(release);
-        List<String> values = List.of(line.split(SEPARATOR, -1));
-        return values.size() < names.size()
-                ? Optional.empty()
-                : Optional.of(of(
-                        IntStream.range(0, names.size()).boxed().collect(Collectors.toMap(names::get, values::get))));
+        String[] values = Pattern.compile(separator, Pattern.LITERAL).split(output, -1);
+        if (values.length % names.size() != 1) {
+            throw new SlurmException("the answer of `squeue` is incomplete");
+        }
+        List<SlurmJob> jobs = new ArrayList<>();
+        for (int first = 0; first < values.length - 1; first += names.size()) {
+            values[first] = values[first].substring(values[first].lastIndexOf('\n') + 1);
+            Map<String, String> row = new HashMap<>();
+            for (int i = 0; i < names.size(); i++) {
+                row.put(names.get(i), values[first + i]);
+            }
+            jobs.add(of(row));
+        }
+        return jobs;
     }
 
     /** Creates a job from the values of some {@link #fields}. */
@@ -185,7 +196,7 @@ public record SlurmJob(
                 (int) number.applyAsLong("RestartCnt"),
                 number.applyAsLong("BatchFlag") != 0,
                 number.applyAsLong("Requeue") != 0,
-                number.applyAsLong("PreemptTime") != 0,
+                text.apply("PriorityLong").equals("0") || text.apply("Reason").startsWith("JobHeld"),
                 (int) number.applyAsLong("Nice"),
                 text.apply("NodeList"),
                 new Demands(
@@ -204,7 +215,8 @@ public record SlurmJob(
                         minutes.applyAsLong("TimeLimit"),
                         minutes.applyAsLong("MinTime"),
                         number.applyAsLong("StartTime"),
-                        minutes.applyAsLong("TimeLimit") == 0 ? 0 : number.applyAsLong("EndTime")),
+                        minutes.applyAsLong("TimeLimit") == 0 ? 0 : number.applyAsLong("EndTime"),
+                        number.applyAsLong("PreemptTime")),
                 text.apply("Reservation"),
                 text.apply("admin_comment"));
     }
@@ -216,6 +228,18 @@ public record SlurmJob(
         }
         int power = 1 + "KMGTP".indexOf(memory.group(2).isEmpty() ? "M" : memory.group(2));
         return (long) (Double.parseDouble(memory.group(1)) * Math.pow(1024, power));
+    }
+
+    /** Returns whether Slurm has chosen the running job for preemption. */
+    public boolean isPreempted() {
+        return times.preemptSeconds != 0;
+    }
+
+    /**
+     * Returns whether Slurm shows an administrator's hold. After {@code scontrol requeuehold}, Slurm hides a later one.
+     */
+    public boolean showsAdminHold() {
+        return reason.equals("JobHeldAdmin");
     }
 
     /** Returns whether the job has ended for good. */

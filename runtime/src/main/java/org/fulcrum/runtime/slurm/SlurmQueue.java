@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.slurm;
 
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,9 +41,10 @@ public record SlurmQueue(List<Entry> allocated, Map<Integer, Long> waitingByUser
 
     /** Asks the controller. The name of a job may contain line breaks, so each question has its own separator. */
     public static SlurmQueue read() throws IOException {
-        String separator = "|" + Long.toHexString(new SecureRandom().nextLong()) + "|";
+        String separator = SlurmCommands.newSeparator();
         return parse(
-                SlurmCommands.run("squeue", "--all", "--noheader", "--format=" + String.join(separator, FIELDS)),
+                SlurmCommands.run(
+                        Map.of("SQUEUE_FORMAT", String.join(separator, FIELDS)), "squeue", "--all", "--noheader"),
                 separator);
     }
 

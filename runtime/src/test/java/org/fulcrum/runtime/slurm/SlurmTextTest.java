@@ -2,6 +2,7 @@ package org.fulcrum.runtime.slurm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -39,17 +40,58 @@ class SlurmTextTest {
                 .demands();
     }
 
-    private static SlurmJob line(int release, Map<String, String> values) {
-        return SlurmJob.parse(
-                        SlurmJob.fields(release).stream()
-                                .map(field -> values.getOrDefault(field, "(null)") + "\u001f")
-                                .collect(Collectors.joining()),
-                        release)
-                .orElseThrow();
+    private static String row(int release, Map<String, String> values, String separator) {
+        return SlurmJob.fields(release).stream()
+                .map(field -> values.getOrDefault(field, "(null)") + separator)
+                .collect(Collectors.joining("", "", "\n"));
+    }
+
+    private static SlurmJob line(int release, Map<String, String> values) throws IOException {
+        return SlurmJob.parse(row(release, values, "|s|"), release, "|s|").getFirst();
     }
 
     @Test
-    void taskOfAnArrayIsNamedByItsIndex() {
+    void textOfAUserBecomesNeitherAJobNorATicket() throws IOException {
+        String separator = SlurmCommands.newSeparator();
+        String text = "a*1\u001ffulcrum:job=j-a,state=held\n"
+                + row(2205, Map.of("JobID", "5", "PreemptTime", "9"), SlurmCommands.newSeparator());
+        String output = "squeue: warning\n"
+                + row(2205, Map.of("JobID", "7", "Feature", text, "admin_comment", "own"), separator)
+                + row(2205, Map.of("JobID", "8"), separator);
+        assertEquals(
+                List.of("7own", "8"),
+                SlurmJob.parse(output, 2205, separator).stream()
+                        .map(job -> job.id() + job.adminComment())
+                        .toList());
+        assertThrows(SlurmException.class, () -> SlurmJob.parse(output + "9" + separator, 2205, separator));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n2, 900, 1001, course", "n2, 900, 1000, ''", "n3, 900, 0, course", "n2, 2000, 0, ''", "n1, 900, 0, ''"
+    })
+    void reservationOfTheSiteConflictsUntilTheEndOfTheJob(String node, long now, long end, String name) {
+        SiteReservations all = SiteReservations.parse("""
+                ReservationName=course StartTime=1000 EndTime=2000 Nodes=n[2-3] NodeCnt=2
+                ReservationName=licences StartTime=1 EndTime=9000 Nodes=(null) NodeCnt=0
+                ReservationName=fulcrum-j-a StartTime=1 EndTime=9000 Nodes=n1 NodeCnt=1""");
+        assertEquals(name, all.conflict(node, now, end).orElse(""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CANCEL, low, true", "CANCEL, normal, false", "'GANG,REQUEUE', normal, true", "REQUEUE, test, false"})
+    void preemptModeOfAQosOverridesThatOfTheCluster(String clusterMode, String qos, boolean requeues) {
+        String output = """
+                QOS Records
+                QOS=normal(1) UsageRaw=0.000000 GrpJobs=N(0) PreemptMode=OFF Priority=0
+                QOS=low(2) UsageRaw=0.000000 GrpJobs=N(1) PreemptMode=REQUEUE Priority=0
+                QOS=test(3) UsageRaw=0.000000 GrpJobs=N(0) PreemptMode=CANCEL Priority=0""";
+        assertEquals(
+                requeues,
+                PreemptModes.ofQos(output, clusterMode).requeues(SlurmJob.of(Map.of("QOS", qos, "Requeue", "1"))));
+    }
+
+    @Test
+    void taskOfAnArrayIsNamedByItsIndex() throws IOException {
         SlurmJob job = line(
                 2205,
                 Map.of(
@@ -84,7 +126,7 @@ class SlurmTextTest {
                 line(2205, Map.of("TimeLimit", "UNLIMITED", "EndTime", "99"))
                         .times()
                         .endSeconds());
-        assertEquals(Optional.empty(), SlurmJob.parse("squeue: warning: no such key", 2205));
+        assertEquals(List.of(), SlurmJob.parse("squeue: warning: no such key", 2205, "|s|"));
     }
 
     @ParameterizedTest
@@ -95,7 +137,7 @@ class SlurmTextTest {
         "slurm 26.11.0-0rc1, NO, NODE, true"
     })
     void fieldForWholeNodesDependsOnTheRelease(
-            String version, String overSubscribe, String exclusive, boolean isExclusive) {
+            String version, String overSubscribe, String exclusive, boolean isExclusive) throws IOException {
         assertEquals(
                 isExclusive,
                 line(SlurmCommands.releaseIn(version), Map.of("OverSubscribe", overSubscribe, "Exclusive", exclusive))

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.move;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +84,9 @@ public interface JobMoves extends JobTransport {
      * disappears from /proc, and survives a reboot. Empty if the job runs, or has died with its keeper.
      */
     OptionalInt waitStatus(Job job);
+
+    /** Returns the file that receives the {@link #waitStatus}; empty at the first home. */
+    Optional<Path> statusFile(Job job);
 
     /**
      * Returns the scratch directories of this node, each with the private version of a job that has moved here, as far

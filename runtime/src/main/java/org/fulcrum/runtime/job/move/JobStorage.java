@@ -5,6 +5,7 @@ import java.util.List;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.store.StoreEntry;
 
 /** Takes jobs out of the checkpoint directory. A move to {@code Job.STORAGE} puts them there. Thread-safe. */
@@ -32,6 +33,9 @@ public interface JobStorage {
 
     /** Lets a job count as stored again, although a node that has not returned may have resumed it. */
     void release(StoreEntry entry) throws OperatorException;
+
+    /** Replaces the job in the label of an entry. Fails if the lease has changed since the listing. */
+    void relabel(StoreEntry entry, Job job) throws OperatorException, IOException;
 
     /**
      * Finishes the interrupted work of this node on some entries, and seals them with the newest key. Returns the

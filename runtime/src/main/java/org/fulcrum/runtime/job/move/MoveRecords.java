@@ -86,7 +86,7 @@ public final class MoveRecords {
     }
 
     /** Returns the file into which the keeper writes the job's status. */
-    Path statusFile(String moveId) {
+    public Path statusFile(String moveId) {
         return files.directory().resolve(moveId + STATUS);
     }
 

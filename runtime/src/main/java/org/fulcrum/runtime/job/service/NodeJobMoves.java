@@ -376,6 +376,11 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     }
 
     @Override
+    public Optional<Path> statusFile(Job job) {
+        return records.arrivalOf(job).map(arrival -> records.statusFile(arrival.moveId()));
+    }
+
+    @Override
     public Map<String, String> scratchDirectories(Job job) {
         return started.filter(_ -> job.keeperPid() != 0)
                 .flatMap(_ -> records.arrivalOf(job))

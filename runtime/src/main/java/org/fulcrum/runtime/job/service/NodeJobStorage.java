@@ -27,6 +27,7 @@ import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.steps.MoveProgress;
+import org.fulcrum.runtime.security.SealKeys;
 
 /** The stored jobs, as a real node handles them. */
 final class NodeJobStorage implements JobStorage {
@@ -104,6 +105,18 @@ final class NodeJobStorage implements JobStorage {
                 throw new IllegalStateException("its lease has just changed");
             }
         });
+    }
+
+    @Override
+    public void relabel(StoreEntry entry, Job job) throws OperatorException, IOException {
+        SealKeys.Key key = context.store().keys().current();
+        change(
+                entry,
+                directory -> directory.writeLabel(entry.label().orElseThrow().with(job), key, () -> {
+                    if (!directory.lease().equals(entry.lease())) {
+                        throw new IllegalStateException("its lease has just changed");
+                    }
+                }));
     }
 
     private void change(StoreEntry entry, Consumer<ImageDirectory> work) throws OperatorException {

@@ -86,6 +86,25 @@ public record StoredJob(
                 pageFiles);
     }
 
+    /** Returns the label of the same image with another description of its job. */
+    public StoredJob with(Job changed) {
+        return new StoredJob(
+                changed,
+                user,
+                accountGroups,
+                terms,
+                processor,
+                withheld,
+                memoryBytes,
+                resumesAutomatically,
+                storedMillis,
+                node,
+                release,
+                seal,
+                checkpoint,
+                pageFiles);
+    }
+
     /** The {@link ProcessTerms} of the job. */
     public record Terms(
             @Numbered(1) ProcessTerms.Kind kind,

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
@@ -53,6 +54,14 @@ record JobsForSlurm(
     @Override
     public List<Job> runningJobs() {
         return registry.running();
+    }
+
+    @Override
+    public List<Activity> transfers() {
+        return parts.engine().activities().stream()
+                .filter(move -> move.result().isEmpty()
+                        && (move.from().equals(Job.STORAGE) || move.to().equals(Job.STORAGE)))
+                .toList();
     }
 
     @Override

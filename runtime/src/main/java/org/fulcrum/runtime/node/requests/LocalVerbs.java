@@ -87,6 +87,9 @@ public final class LocalVerbs implements VerbHandler {
             case "slurm-start" -> SlurmVerbs.start(member, caller);
             case "slurm-killed" -> SlurmVerbs.killed(member, caller);
             case "slurm-signal" -> SlurmVerbs.signal(member, caller);
+            case "slurm-task-signal" -> SlurmVerbs.taskSignal(member, caller);
+            case "slurm-total-time" -> SlurmVerbs.totalTime(member, caller);
+            case "slurm-status-file" -> SlurmVerbs.statusFile(member, caller);
             case "slurm-network" -> SlurmVerbs.network(member, caller);
             case "slurm-waits" -> SlurmVerbs.waits(member, access.viewOf(user));
             case "reboot" -> NodeVerbs.reboot(member, fields, user);

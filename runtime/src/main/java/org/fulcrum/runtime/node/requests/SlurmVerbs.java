@@ -2,7 +2,9 @@ package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.node.jobs.NodeJobs;
@@ -14,10 +16,7 @@ import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 
-/**
- * Handles the requests about Slurm at the local socket: {@code slurm-prolog}, {@code slurm-start},
- * {@code slurm-killed}, {@code slurm-signal}, {@code slurm-network} and {@code slurm-waits}.
- */
+/** Handles the requests about Slurm at the local socket, whose verbs begin with {@code slurm-}. */
 final class SlurmVerbs {
     private SlurmVerbs() {}
 
@@ -58,6 +57,31 @@ final class SlurmVerbs {
     static JsonObject signal(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
         return LocalReplies.ok(
                 "restarts", new JsonPrimitive(jobsOf(member).slurm().answerSignal(caller.pid(), caller.uid())));
+    }
+
+    /** Answers whether a holder that has got SIGTERM must delay the signal for its tasks. */
+    static JsonObject taskSignal(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        return LocalReplies.ok(
+                "delays", new JsonPrimitive(jobsOf(member).slurm().delaysSignal(caller.pid(), caller.uid())));
+    }
+
+    /** Warns a proxy whose job may not get its total time. */
+    static JsonObject totalTime(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        Optional<String> warning = jobsOf(member).slurm().checkTotalTime(caller.pid(), caller.uid());
+        JsonObject answer = LocalReplies.ok("checked", new JsonPrimitive(true));
+        warning.ifPresent(text -> answer.addProperty("warning", text));
+        return answer;
+    }
+
+    /** Returns the path of the status file of a proxy's job, or the empty text. */
+    static JsonObject statusFile(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        return LocalReplies.ok(
+                "path",
+                new JsonPrimitive(jobsOf(member)
+                        .slurm()
+                        .statusFile(caller.pid(), caller.uid())
+                        .map(Path::toString)
+                        .orElse("")));
     }
 
     /** Starts the parts for a proxy that has got the id of a job with a job network. */

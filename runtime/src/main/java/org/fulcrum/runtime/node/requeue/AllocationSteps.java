@@ -60,7 +60,7 @@ record AllocationSteps(RequeueState state) {
         if (state.isLocal() || state.job().hasPeers()) {
             Tickets.awaitNextSecond();
         }
-        SlurmController.setHeld(slurmJob, false);
+        SlurmController.release(slurmJob);
         state.timers().noteRelease();
         state.timers().pollOften();
         state.turn().pass();
@@ -69,7 +69,7 @@ record AllocationSteps(RequeueState state) {
 
     void switchTarget(SlurmJob slurmJob) throws IOException {
         if (slurmJob.isPending()) {
-            SlurmController.setHeld(slurmJob, true);
+            SlurmController.hold(slurmJob);
         }
         leaveTarget(
                 "Slurm has not started the job on " + state.record().target() + " within 90 s: " + slurmJob.reason(),

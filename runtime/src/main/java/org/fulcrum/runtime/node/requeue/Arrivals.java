@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +48,8 @@ final class Arrivals {
     private final Requeue.Context context;
     private final Set<String> arriving = ConcurrentHashMap.newKeySet();
 
+    private final Map<String, String> loading = new ConcurrentHashMap<>();
+
     /** A further part must not resume while the leader of a handover takes it for stored. */
     private final List<Object> partLocks =
             Stream.generate(Object::new).limit(64).toList();
@@ -85,6 +88,11 @@ final class Arrivals {
         return arriving.contains(jobId);
     }
 
+    /** Returns the ids in Slurm of the jobs that are being resumed or wait for their turn, by their ids in Fulcrum. */
+    Map<String, String> loading() {
+        return Map.copyOf(loading);
+    }
+
     private void resume(String jobId, String slurmId) throws IOException {
         long startNanos = System.nanoTime();
         while (true) {
@@ -107,14 +115,16 @@ final class Arrivals {
                 continue;
             }
             Optional<Ticket> ticket = present.filter(Ticket::isOpen);
+            long attemptNanos = System.nanoTime();
             Optional<Reason> failure = attempt(
                     jobId,
+                    slurmId,
                     ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE))
                             .isPresent());
             if (failure.isEmpty()) {
                 context.faults().reached(SlurmFaultPoint.SLURM_RESUMED);
                 if (ticket.isPresent()) {
-                    settle(job.get(), ticket.get());
+                    settle(job.get(), ticket.get(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - attemptNanos));
                 }
                 return;
             }
@@ -174,6 +184,7 @@ final class Arrivals {
                 }
                 failure = attempt(
                         partId,
+                        slurmId,
                         ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE))
                                 .isPresent());
             }
@@ -217,9 +228,9 @@ final class Arrivals {
     }
 
     /** Slurm refuses to change a job that has ended since its resume. Such a job needs no change. */
-    private static void settle(SlurmJob job, Ticket ticket) throws IOException {
+    private static void settle(SlurmJob job, Ticket ticket, long loadMillis) throws IOException {
         try {
-            Tickets.settle(job, ticket);
+            Tickets.settle(job, ticket, loadMillis);
         } catch (SlurmException failed) {
             if (SlurmController.job(job.id()).filter(SlurmJob::isAllocated).isPresent()) {
                 throw failed;
@@ -236,7 +247,8 @@ final class Arrivals {
                         .isEmpty();
     }
 
-    private Optional<Reason> attempt(String jobId, boolean acceptsChangedFiles) {
+    private Optional<Reason> attempt(String jobId, String slurmId, boolean acceptsChangedFiles) {
+        loading.put(jobId, slurmId);
         turns.acquireUninterruptibly();
         try {
             MoveResult result = context.jobs().resumeHere(jobId, acceptsChangedFiles);
@@ -247,6 +259,7 @@ final class Arrivals {
             return Optional.of(Reason.blocker(e.code(), Failures.describe(e)));
         } finally {
             turns.release();
+            loading.remove(jobId);
         }
     }
 
@@ -263,6 +276,8 @@ final class Arrivals {
         Ticket ticket = Ticket.of(job)
                 .filter(Ticket::isOpen)
                 .orElseGet(() -> Ticket.issue(job, jobId, Ticket.State.HELD, Set.of(), System.currentTimeMillis()))
+                .following(job)
+                .withSetLimit(0)
                 .withRestarts(job.restarts())
                 .without(Ticket.Flag.RESTART)
                 .with(Ticket.State.HELD);

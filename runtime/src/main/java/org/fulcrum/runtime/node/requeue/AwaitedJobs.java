@@ -4,15 +4,28 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds out whether a proxy must start its script, or must wait for a job that has started before. Thread-safe. */
-record AwaitedJobs(LocalJobs jobs) {
+final class AwaitedJobs {
+    private static final Logger LOG = LoggerFactory.getLogger(AwaitedJobs.class);
+
+    private final LocalJobs jobs;
+    private final AtomicBoolean isStoreFailing = new AtomicBoolean();
+
+    AwaitedJobs(LocalJobs jobs) {
+        this.jobs = jobs;
+    }
 
     /**
      * A job for which a proxy must wait. With {@code restarts}, the job has died, and continues from its checkpoint.
@@ -22,10 +35,15 @@ record AwaitedJobs(LocalJobs jobs) {
     /**
      * Returns the job of a proxy that starts after a requeue.
      *
-     * @throws OperatorException {@code not-now} while the last copy of a protected job may still run
+     * @throws OperatorException {@code not-now} while the last copy of a protected job may still run, or while the
+     *     checkpoint directory cannot be read
      */
     Optional<Awaited> afterRequeue(String slurmId, int uid) throws IOException, OperatorException {
-        Optional<Ticket> ticket = SlurmController.job(slurmId).flatMap(Ticket::of);
+        Optional<SlurmJob> job = SlurmController.job(slurmId);
+        Optional<Ticket> ticket = job.flatMap(Ticket::of);
+        if (ticket.isEmpty() && job.filter(found -> found.restarts() == 0).isPresent()) {
+            return Optional.empty(); // sbatch has passed on the variables of a requeued job
+        }
         if (ticket.filter(Ticket::isOpen).isPresent()) {
             return ticket.map(open -> new Awaited(open.job(), open.isOfRestart()));
         }
@@ -37,7 +55,7 @@ record AwaitedJobs(LocalJobs jobs) {
         }
         // A controller that has crashed may have lost the ticket.
         List<StoreEntry> entries = protectedId.isPresent()
-                ? jobs.storeEntries(protectedId.get()).stream()
+                ? list(protectedId.get()).stream()
                         .filter(entry -> entry.user().uid() == uid)
                         .toList()
                 : entriesOf(slurmId, uid);
@@ -45,6 +63,7 @@ record AwaitedJobs(LocalJobs jobs) {
         if (stored.isPresent()) {
             return Optional.of(new Awaited(stored.get().jobId(), protectedId.isPresent()));
         }
+
         Optional<String> home = entries.stream()
                 .filter(AwaitedJobs::mayBecomeJob)
                 .map(entry -> entry.lease().map(ImageLease::node).orElse(""))
@@ -75,9 +94,26 @@ record AwaitedJobs(LocalJobs jobs) {
                 .map(entry -> new Awaited(entry.jobId(), false));
     }
 
+    /** After any other error than {@code not-now}, a proxy decides by the ticket alone, or gives up after 30 min. */
+    private List<StoreEntry> list(String jobId) throws OperatorException {
+        try {
+            List<StoreEntry> entries = jobs.storeEntries(jobId);
+            isStoreFailing.set(false);
+            return entries;
+        } catch (OperatorException e) {
+            if (!isStoreFailing.getAndSet(true)) {
+                LOG.warn(
+                        LogEvent.SLURM_FAILED,
+                        "a requeued job waits for the checkpoint directory, where it may be stored: {}",
+                        e.getMessage());
+            }
+            throw new OperatorException("not-now", "the job may be stored, but " + e.getMessage());
+        }
+    }
+
     /** The youngest job is first. */
     private List<StoreEntry> entriesOf(String slurmId, int uid) throws OperatorException {
-        return jobs.storeEntries("").stream()
+        return list("").stream()
                 .filter(entry -> entry.label()
                         .map(StoredJob::job)
                         .filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() == 0)

@@ -26,11 +26,9 @@ final class HandoverWarnings {
      */
     static List<String> ofScript(String script, boolean hasStepManager) {
         List<String> warnings = new ArrayList<>();
-        if (containsSrun(script)) {
+        if (hasStepManager && containsSrun(script)) {
             warnings.add(
-                    hasStepManager
-                            ? "the script contains srun, which would ask the old node after the move; let the script unset SLURM_STEPMGR"
-                            : "the script contains srun, which fails if it starts during the handover");
+                    "the script contains srun, which would ask the old node after the move; let the script unset SLURM_STEPMGR");
         }
         NODE_NAMES
                 .matcher(script)

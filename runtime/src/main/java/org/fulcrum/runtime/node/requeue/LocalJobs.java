@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -35,6 +36,9 @@ public interface LocalJobs {
 
     /** Returns the living jobs whose home is this node. */
     List<Job> runningJobs();
+
+    /** Returns the moves in progress between this node and the checkpoint directory. */
+    List<Activity> transfers();
 
     /** Returns whether a drain of the jobs is ordered. */
     boolean areLeaving();

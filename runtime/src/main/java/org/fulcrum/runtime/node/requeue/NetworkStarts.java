@@ -50,6 +50,12 @@ public final class NetworkStarts {
                 || !choice.equals("off") && rules.movablePartitions().contains(proxy.variable("SLURM_JOB_PARTITION"));
     }
 
+    /** Returns a warning if the variable of a job has an unknown value. */
+    static Optional<String> warning(BatchProxy proxy) {
+        return Optional.of(VARIABLE + " is ignored, because it must be on or off")
+                .filter(_ -> !proxy.variable(VARIABLE).matches("|on|off"));
+    }
+
     /** Returns why a job cannot have a job network. Does not ask the controller. */
     static Optional<String> obstacle(BatchProxy proxy) {
         if (!proxy.variable("SLURM_JOB_CPUS_PER_NODE").matches("\\d+(\\(x\\d+\\))?")) {

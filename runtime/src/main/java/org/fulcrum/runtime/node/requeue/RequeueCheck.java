@@ -20,11 +20,13 @@ import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.PowerSaving;
+import org.fulcrum.runtime.slurm.SiteReservations;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.StepHistory;
 
 /**
  * Checks whether a running job can leave its allocation, and in which way. Asks the controller.
@@ -32,6 +34,7 @@ import org.fulcrum.runtime.slurm.SlurmSettings;
  * @param node the job's node
  * @param directObstacle why the job must not stay on its node after the requeue, even for seconds
  * @param idleLimit time after which Slurm switches this node off if it has no allocation
+ * @param startsSteps whether the job uses the srun of the site, which fails while the job has no allocation
  */
 record RequeueCheck(
         Job job,
@@ -41,9 +44,13 @@ record RequeueCheck(
         boolean partitionStartsJobs,
         Optional<String> directObstacle,
         List<Reason> warnings,
-        Optional<Duration> idleLimit) {
+        Optional<Duration> idleLimit,
+        boolean startsSteps) {
     private static final String ADVICE = "; next time, submit it with FULCRUM_NETWORK=on";
     private static final String AS_GUESTS = "; its processes can still move as guests";
+
+    /** Assumed max difference between the clocks of the controller and of this node. */
+    private static final long CLOCK_SKEW_SECONDS = 1;
 
     static OperatorException refusal(Job job, String cause) {
         return new OperatorException(Obstacle.SLURM.code(), "Slurm job " + job.slurmId() + " " + cause);
@@ -93,17 +100,15 @@ record RequeueCheck(
         }
         BatchProxy proxy = localChecks(self, job, jobs);
         SlurmSettings settings = cluster.settings().get(maxAge);
-        if (settings.trackingObstacle().isPresent()) {
-            throw refusal(
-                    job,
-                    "cannot change its node: "
-                            + settings.trackingObstacle().get().describe());
+        Optional<String> setting = settingsObstacle(proxy, job.position() == 0, settings);
+        if (setting.isPresent()) {
+            throw refusal(job, setting.get());
         }
-        if (job.position() == 0 && !keepsOutput(proxy, settings)) {
-            throw refusal(
-                    job,
-                    "would lose its output in a requeue; set JobFileAppend=1, and submit without --open-mode=truncate");
+        long lastStepSeconds = job.isPart() ? 0 : new StepHistory(proxy.job()).lastChangeSeconds();
+        if (slurmJob.isPreempted() && lastStepSeconds >= slurmJob.times().preemptSeconds() - CLOCK_SKEW_SECONDS) {
+            throw refusal(job, "must start again, because the preemption may have killed its srun" + ADVICE);
         }
+        String script = job.isPart() ? "" : script(settings, self, job.slurmId());
         SlurmNode node =
                 SlurmController.node(self).orElseThrow(() -> refusal(job, "runs on a node that Slurm does not know"));
         List<SlurmPartition> partitions = cluster.partitions().get(maxAge);
@@ -112,8 +117,7 @@ record RequeueCheck(
                                 .map(SlurmSettings.Problem::describe)
                                 .toList(),
                         HandoverWarnings.ofScript(
-                                job.isPart() ? "" : script(settings, self, job),
-                                !proxy.variable("SLURM_STEPMGR").isEmpty()),
+                                script, !proxy.variable("SLURM_STEPMGR").isEmpty()),
                         HandoverWarnings.ofBindings(proxy))
                 .flatMap(List::stream)
                 .map(Obstacle.SLURM::warning)
@@ -132,7 +136,32 @@ record RequeueCheck(
                         .map(SlurmSettings.Problem::describe)
                         .or(() -> shutdownObstacle(node)),
                 warnings,
-                PowerSaving.idleLimit(settings, node, partitions));
+                PowerSaving.idleLimit(settings, node, partitions),
+                lastStepSeconds != 0
+                        || HandoverWarnings.containsSrun(script)
+                        || Ticket.of(slurmJob)
+                                .filter(ticket -> ticket.flags().contains(Ticket.Flag.STEPS))
+                                .isPresent());
+    }
+
+    private static Optional<String> settingsObstacle(BatchProxy proxy, boolean hasOutput, SlurmSettings settings) {
+        return settings.trackingObstacle()
+                .map(problem -> "cannot change its node: " + problem.describe())
+                .or(() -> Optional.of(
+                                "would lose its output in a requeue; set JobFileAppend=1, and submit without --open-mode=truncate")
+                        .filter(_ -> hasOutput && !keepsOutput(proxy, settings)));
+    }
+
+    /**
+     * Returns what will keep a job that has just started from hibernating later. {@code parts} is 0 without a job
+     * network.
+     */
+    static Optional<String> obstacleAtStart(
+            String self, SlurmJob job, BatchProxy proxy, int parts, SlurmSettings settings) {
+        return obstacle(job, parts, System.currentTimeMillis())
+                .or(() -> settingsObstacle(proxy, true, settings))
+                .or(() -> Optional.of("cannot hibernate while its srun runs" + ADVICE)
+                        .filter(_ -> parts == 0 && HandoverWarnings.containsSrun(script(settings, self, job.id()))));
     }
 
     /** After the requeue, Slurm takes the node for idle while the processes are still there. */
@@ -155,9 +184,10 @@ record RequeueCheck(
 
     /**
      * Returns whether the job must go through storage. The parts of a job cannot stay on their nodes during a requeue.
+     * A job that starts steps must not run without an allocation.
      */
     boolean needsStorage() {
-        return hasPrivateDirectories() || job.hasPeers();
+        return hasPrivateDirectories() || job.hasPeers() || startsSteps;
     }
 
     /** Throws why the job cannot get an allocation on a certain other node, whichever it is. */
@@ -165,11 +195,18 @@ record RequeueCheck(
         if (needsStorage() && !canStore) {
             throw refusal(
                     job,
-                    (job.hasPeers() ? "has several nodes" : "has private directories, which a requeue removes")
+                    (job.hasPeers()
+                                    ? "has several nodes"
+                                    : startsSteps
+                                            ? "uses srun, which fails during a live migration"
+                                            : "has private directories, which a requeue removes")
                             + "; it can move if all nodes have a checkpoint.directory");
         }
         if (directObstacle.isPresent() && (!needsStorage() || node.awaitsShutdown())) {
             throw refusal(job, "cannot change its node: " + directObstacle.get());
+        }
+        if (slurmJob.showsAdminHold()) {
+            throw refusal(job, "would not start again, because an administrator holds it");
         }
         if (!partitionStartsJobs) {
             throw refusal(
@@ -218,9 +255,9 @@ record RequeueCheck(
         return mode.isEmpty() ? settings.appendsOutput() : mode.startsWith("a");
     }
 
-    static String script(SlurmSettings settings, String self, Job job) {
-        return KernelFiles.read(settings.spoolDirectory(self)
-                .resolve("job%05d".formatted(Long.parseLong(job.slurmId())), "slurm_script"));
+    static String script(SlurmSettings settings, String self, String slurmId) {
+        return KernelFiles.read(
+                settings.spoolDirectory(self).resolve("job%05d".formatted(Long.parseLong(slurmId)), "slurm_script"));
     }
 
     /**
@@ -230,10 +267,16 @@ record RequeueCheck(
      */
     Set<String> nodesWithRoom(List<SlurmNode> nodes, boolean goesFirst) throws IOException {
         Set<String> excluded = SlurmController.names(slurmJob.demands().excludedNodes());
+        // For a job with one node, Slurm itself checks the reserved cores.
+        SiteReservations reserved = job.hasPeers() ? SiteReservations.read() : new SiteReservations(List.of());
+        long nowSeconds = System.currentTimeMillis() / 1000;
         return nodes.stream()
                 .filter(to -> !to.name().equals(node.name())
                         && !slurmJob.isOn(to.name())
                         && !excluded.contains(to.name())
+                        && reserved.conflict(
+                                        to.name(), nowSeconds, slurmJob.times().endSeconds())
+                                .isEmpty()
                         && to.fits(slurmJob.demands().perNode(), node)
                         && (goesFirst || !to.isPlanned()))
                 .map(SlurmNode::name)
@@ -250,7 +293,8 @@ record RequeueCheck(
                                 ? "a whole node"
                                 : demands.processors() + (demands.processors() == 1 ? " processor" : " processors"))
                         + " and " + ByteSize.of(demands.memoryBytes()) + " in partition " + demands.partition()
-                        + ", and Slurm has no such room on " + where);
+                        + ", and Slurm has no such room on " + where
+                        + (job.hasPeers() ? ", outside of reservations" : ""));
     }
 
     /** Returns the nodes of the next allocation, if {@code target} replaces {@code leaving}. */

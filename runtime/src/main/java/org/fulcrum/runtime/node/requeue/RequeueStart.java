@@ -16,7 +16,10 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 
 /** The first steps of a {@link Requeue}, while the job still has its allocation. */
 record RequeueStart(RequeueState state, AllocationSteps allocation) {
-    /** Slurm's limit must not end a job while it is being stored. So a job with less time left gets this time. */
+    /**
+     * Slurm's limit must not end a job while it is being stored. So a job with less time left gets this time, and
+     * {@link TimeRenewals} adds more.
+     */
     private static final long STORING_SECONDS = 600;
 
     /**
@@ -27,7 +30,7 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
     void begin(SlurmJob slurmJob, BatchProxy proxy, Runnable afterReservation) {
         try {
             state.store(state.record());
-            if (state.record().isPinned() && !reserveFirstTarget(afterReservation)) {
+            if (state.record().isPinned() && !reserveFirstTarget(slurmJob, afterReservation)) {
                 return;
             }
             state.context().faults().reached(SlurmFaultPoint.SLURM_RESERVED);
@@ -81,9 +84,9 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
         }
     }
 
-    private boolean reserveFirstTarget(Runnable afterReservation) throws IOException {
+    private boolean reserveFirstTarget(SlurmJob slurmJob, Runnable afterReservation) throws IOException {
         try {
-            state.reservation().create(state.record());
+            state.reservation().create(state.record(), slurmJob);
             return true;
         } catch (SlurmException failed) {
             state.setResult(new MoveResult.Refused(List.of(Obstacle.SLURM.blocker(

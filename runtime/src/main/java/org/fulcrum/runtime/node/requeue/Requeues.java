@@ -334,6 +334,9 @@ final class Requeues implements JobTransport {
                 state,
                 cause == MoveCause.DRAIN ? Set.of(Ticket.Flag.FIRST) : Set.of(),
                 nowMillis);
+        if (check.startsSteps()) {
+            ticket = ticket.with(Ticket.Flag.STEPS);
+        }
         return cause == MoveCause.OVERDUE
                 ? ticket.withTime(
                                 ticket.leftSeconds(),

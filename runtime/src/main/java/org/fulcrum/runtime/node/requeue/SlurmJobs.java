@@ -1,14 +1,17 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
-import java.time.Duration;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -19,6 +22,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.steps.FaultPoints;
 import org.fulcrum.runtime.node.config.NodeConfig;
 import org.fulcrum.runtime.node.slurm.SlurmWatch;
@@ -28,8 +32,10 @@ import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
-import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmRules;
+import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.StatusLinks;
+import org.fulcrum.runtime.slurm.StepHistory;
 import org.fulcrum.runtime.wire.RecordFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +45,6 @@ public final class SlurmJobs implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SlurmJobs.class);
     private static final int RECORD_VERSION = 1;
     private static final long POLL_NANOS = 1_000_000_000;
-    private static final long PREEMPTION_POLL_NANOS = 3 * POLL_NANOS;
 
     private final Requeue.Context context;
     private final Supplier<SlurmRules> rules;
@@ -54,7 +59,9 @@ public final class SlurmJobs implements AutoCloseable {
     private final AwaitedJobs awaited;
     private final ProtectedEnds ends;
     private final SlurmProtection protection;
-    private long preemptionsNanos = System.nanoTime();
+    private final Preemptions preemptions;
+    private final TimeRenewals renewals = new TimeRenewals();
+    private final StatusLinks statusLinks;
     private volatile boolean closed;
 
     /** Creates the parts. */
@@ -85,6 +92,8 @@ public final class SlurmJobs implements AutoCloseable {
         ends = new ProtectedEnds(
                 context, id -> requeues.of(id).filter(Requeue::mayHaveRequeued).isPresent());
         protection = new SlurmProtection(context, cluster, ends);
+        preemptions = new Preemptions(context, ends, id -> requeues.of(id).isPresent());
+        statusLinks = new StatusLinks(config.stateDirectory().resolve("slurm-status"));
     }
 
     private TotalTime totalTimeOf(BatchProxy proxy) {
@@ -108,7 +117,8 @@ public final class SlurmJobs implements AutoCloseable {
     private void run() {
         while (!closed) {
             try {
-                findPreemptedJobs();
+                renewTimes();
+                preemptions.find();
                 tenants.update();
                 rooms.update();
             } catch (IOException | RuntimeException e) {
@@ -116,6 +126,16 @@ public final class SlurmJobs implements AutoCloseable {
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
+    }
+
+    private void renewTimes() {
+        List<Activity> transfers = context.jobs().transfers();
+        Map<String, String> slurmIds = new HashMap<>(arrivals.loading());
+        context.jobs().runningJobs().stream()
+                .filter(job -> job.isOfSlurm()
+                        && transfers.stream().anyMatch(move -> move.job().equals(Optional.of(job.id()))))
+                .forEach(job -> slurmIds.put(job.id(), job.slurmId()));
+        renewals.update(slurmIds, transfers, System.currentTimeMillis());
     }
 
     /** Returns the part of Slurm in one move of a job. */
@@ -196,12 +216,35 @@ public final class SlurmJobs implements AutoCloseable {
         try {
             Optional<AwaitedJobs.Awaited> job =
                     proxy.followsRequeue() ? awaited.afterRequeue(proxy.job().id(), uid) : Optional.empty();
+            if (job.isEmpty() && !proxy.variable(Adoptions.VARIABLE).isEmpty()) {
+                return adopt(proxy, uid);
+            }
             return job.map(found ->
                             new Start(Optional.of(found.id()), found.restarts(), Optional.empty(), Optional.empty()))
                     .orElseGet(() -> firstStart(proxy, planned));
         } catch (IOException e) {
             throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
         }
+    }
+
+    private Start adopt(BatchProxy proxy, int uid) throws IOException, OperatorException {
+        String id = proxy.variable(Adoptions.VARIABLE);
+        Optional<String> refusal = new Adoptions(context).adopt(id, proxy.job().id(), uid);
+        return new Start(
+                Optional.of(id).filter(_ -> refusal.isEmpty()),
+                false,
+                Optional.empty(),
+                Optional.of(
+                        refusal.map(cause -> Adoptions.VARIABLE + " is refused: " + cause)
+                                .orElse(
+                                        "job " + id
+                                                + " keeps its output files and its old SLURM_JOB_ID, so its srun needs a job network")));
+    }
+
+    /** Returns the jobs of a user that run in the allocation of a process. */
+    private Stream<Job> jobsBeside(int pid, int uid) throws OperatorException {
+        String slurmId = proxyOf(pid).job().id();
+        return context.jobs().runningJobs().stream().filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid);
     }
 
     private static BatchProxy proxyOf(int pid) throws OperatorException {
@@ -221,10 +264,7 @@ public final class SlurmJobs implements AutoCloseable {
      * signal.
      */
     public boolean answerSignal(int pid, int uid) throws OperatorException {
-        String slurmId = proxyOf(pid).job().id();
-        Optional<Job> job = context.jobs().runningJobs().stream()
-                .filter(found -> found.slurmId().equals(slurmId) && found.uid() == uid && found.isProtected())
-                .findFirst();
+        Optional<Job> job = jobsBeside(pid, uid).filter(Job::isProtected).findFirst();
         try {
             return job.isPresent() && ends.abortBeforeSignal(job.get());
         } catch (IOException e) {
@@ -232,7 +272,52 @@ public final class SlurmJobs implements AutoCloseable {
         }
     }
 
+    /** Answers a holder that has got SIGTERM. Returns true if it must ask again before it passes on the signal. */
+    public boolean delaysSignal(int pid, int uid) throws OperatorException {
+        Optional<Job> part = jobsBeside(pid, uid).filter(Job::hasPeers).findFirst();
+        try {
+            return part.isPresent() && preemptions.delaysSignal(part.get());
+        } catch (IOException e) {
+            LOG.debug("the signal waits for the controller", e);
+            return true;
+        }
+    }
+
+    /** Returns why the job of a proxy that starts may not get its total time. Asks the controller. */
+    public Optional<String> checkTotalTime(int pid, int uid) throws OperatorException {
+        BatchProxy proxy = proxyOf(pid);
+        int parts =
+                jobsBeside(pid, uid).mapToInt(job -> job.parts().size()).max().orElse(0);
+        try {
+            SlurmSettings settings = cluster.settings().get(ClusterFacts.SHARED_AGE);
+            return SlurmController.job(proxy.job().id())
+                    .filter(_ -> !totalTimeOf(proxy).time().isZero())
+                    .flatMap(job -> RequeueCheck.obstacleAtStart(context.self(), job, proxy, parts, settings))
+                    .map(cause -> "despite " + TotalTime.VARIABLE + ", the job may end at its time limit, because it "
+                            + cause);
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    /** Returns the file from which a proxy can read the status of its moved job without this runtime. */
+    public Optional<Path> statusFile(int pid, int uid) throws OperatorException {
+        Optional<Path> file = jobsBeside(pid, uid)
+                .flatMap(job -> context.moves().statusFile(job).stream())
+                .findFirst();
+        try {
+            return file.isEmpty() ? file : Optional.of(statusLinks.publish(file.get()));
+        } catch (IOException e) {
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "a moved Slurm job will need this runtime for its end: {}",
+                    Failures.describe(e));
+            return Optional.empty();
+        }
+    }
+
     private Start firstStart(BatchProxy proxy, Supplier<Job> planned) {
+        new StepHistory(proxy.job()).begin();
         Optional<BatchProxy> asking = Optional.of(proxy).filter(_ -> NetworkStarts.isWanted(proxy, rules.get()));
         Optional<String> obstacle = asking.flatMap(NetworkStarts::obstacle).map(NetworkStarts.WITHOUT::concat);
         return new Start(
@@ -242,6 +327,7 @@ public final class SlurmJobs implements AutoCloseable {
                 Stream.of(
                                 SlurmProtection.warnings(proxy).stream(),
                                 obstacle.stream(),
+                                NetworkStarts.warning(proxy).stream(),
                                 totalTimeOf(proxy).warning().stream())
                         .flatMap(lines -> lines)
                         .reduce((first, second) -> first + "; " + second));
@@ -274,55 +360,9 @@ public final class SlurmJobs implements AutoCloseable {
         return requeue.cancel(caller.toString());
     }
 
-    /** Finds the jobs that Slurm preempts, with one question for the whole cluster. */
-    private void findPreemptedJobs() {
-        if (!context.watch().isPresent()
-                || System.nanoTime() - preemptionsNanos < PREEMPTION_POLL_NANOS
-                || !context.jobs().isFirstNode()) {
-            return;
-        }
-        preemptionsNanos = System.nanoTime();
-        try {
-            String partitions = cluster.partitions().get(Duration.ofSeconds(30)).stream()
-                    .filter(SlurmPartition::requeuesPreemptedJobs)
-                    .map(SlurmPartition::name)
-                    .collect(Collectors.joining(","));
-            if (!partitions.isEmpty()) {
-                SlurmController.jobs("--states=RUNNING", "--partition=" + partitions).stream()
-                        .filter(job -> job.isPreempted()
-                                && job.isRequeueable()
-                                && !job.nodes().isEmpty()
-                                && Ticket.of(job).filter(Ticket::isOpen).isEmpty())
-                        .forEach(job ->
-                                context.jobs().reportPreemption(job.nodes().getFirst(), job.id()));
-            }
-        } catch (IOException e) {
-            LOG.debug("cannot find the jobs that Slurm preempts", e);
-        }
-    }
-
     /** Stores a job of this node that Slurm preempts. Ends a protected job that has lost its allocation already. */
     public void preempt(String slurmId) {
-        context.jobs().runningJobs().stream()
-                .filter(job -> job.slurmId().equals(slurmId)
-                        && job.position() == 0
-                        && requeues.of(job.id()).isEmpty())
-                .filter(job -> job.isPart()
-                        || BatchProxy.find(context.self(), job)
-                                .filter(proxy ->
-                                        !proxy.variable("SLURM_JOB_NUM_NODES").equals("1"))
-                                .isEmpty())
-                .forEach(this::preempt);
-    }
-
-    private void preempt(Job job) {
-        try {
-            if (!job.isProtected() || !ends.abortIfRequeued(job)) {
-                Tenants.hibernate(context, job, MoveCause.PRIORITY, "Slurm preempts it");
-            }
-        } catch (IOException e) {
-            LOG.debug("job {} continues until the next report", job.id(), e);
-        }
+        preemptions.check(slurmId);
     }
 
     /**

@@ -86,9 +86,14 @@ public final class SlurmProtection {
                 slurmJob,
                 job.isPart(),
                 RequeueCheck.keepsOutput(proxy, settings),
-                RequeueCheck.script(settings, context.self(), job));
+                RequeueCheck.script(settings, context.self(), job.slurmId()));
         if (obstacle.isPresent()) {
             throw new IOException(obstacle.get());
+        }
+        if (Ticket.of(slurmJob)
+                .filter(ticket -> ticket.isOpen() || ticket.restarts() == slurmJob.restarts())
+                .isPresent()) {
+            throw new IOException("its allocation already has a job that has moved or is protected");
         }
         List<String> exceptions = Stream.concat(wanted.exceptions().stream(), SlurmOutput.ofWholeArray(proxy).stream())
                 .toList();
@@ -121,7 +126,12 @@ public final class SlurmProtection {
     public void cancel(Job job) {
         try {
             if (job.isOfSlurm()) {
-                Tickets.remove(job.slurmId(), job.id());
+                SlurmController.change(
+                        job.slurmId(),
+                        now -> Ticket.of(now)
+                                .filter(ticket -> ticket.job().equals(job.id()) && !ticket.isOpen())
+                                .map(_ -> List.of("AdminComment=" + Ticket.without(now.adminComment())))
+                                .orElse(List.of()));
             }
         } catch (IOException e) {
             LOG.debug("the next proxy of job {} must remove its ticket", job.id(), e);

@@ -1,13 +1,10 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -21,7 +18,8 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.slurm.Recent;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.LatestAnswer;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.slf4j.Logger;
@@ -32,7 +30,7 @@ public final class StoredSlurmJobs {
     private static final Logger LOG = LoggerFactory.getLogger(StoredSlurmJobs.class);
 
     /** A listing waits this long for the controller. */
-    private static final long ANSWER_MILLIS = 1_500;
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(1_500);
 
     /** The order to resume a job waits this long for Slurm. */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -54,37 +52,32 @@ public final class StoredSlurmJobs {
 
     private final LocalJobs jobs;
     private final Set<String> tended = ConcurrentHashMap.newKeySet();
-    private final Recent<List<SlurmJob>> withTickets = new Recent<>(() -> SlurmController.jobs("--states=all").stream()
-            .filter(job -> Ticket.of(job).isPresent())
-            .toList());
-    private CompletableFuture<List<SlurmJob>> question = CompletableFuture.completedFuture(List.of());
+    private final LatestAnswer<List<SlurmJob>> withTickets = new LatestAnswer<>(
+            "slurm queue",
+            () -> SlurmController.jobs("--states=all").stream()
+                    .filter(job -> Ticket.of(job).isPresent())
+                    .toList(),
+            Duration.ofSeconds(2),
+            System::nanoTime);
 
     StoredSlurmJobs(LocalJobs jobs) {
         this.jobs = jobs;
     }
 
-    /** Returns the jobs of Slurm that have a ticket. Empty if the controller does not answer in time. */
+    /** Returns the jobs of Slurm that have a ticket. If the controller is slow, its last answer counts. */
     private Optional<List<SlurmJob>> known() {
-        CompletableFuture<List<SlurmJob>> pending;
-        synchronized (this) {
-            if (question.isDone()) {
-                question = CompletableFuture.supplyAsync(
-                        this::ask,
-                        task -> Thread.ofPlatform().daemon().name("slurm queue").start(task));
-            }
-            pending = question;
-        }
-        return pending.handle((found, _) -> Optional.ofNullable(found))
-                .completeOnTimeout(Optional.empty(), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
+        return withTickets.get(ANSWER_TIMEOUT);
     }
 
-    private List<SlurmJob> ask() {
-        try {
-            return withTickets.get(Duration.ofSeconds(2));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /**
+     * Returns whether a Slurm job with the id of a stored job is that job. A controller that has lost its state uses
+     * ids again.
+     */
+    static boolean isRecordOf(Job job, SlurmJob found) {
+        return found.owner().uid() == job.uid()
+                && Ticket.of(found)
+                        .map(ticket -> ticket.job().equals(Job.wholeId(job.id())))
+                        .orElse(found.restarts() > 0);
     }
 
     private static Optional<SlurmJob> find(List<SlurmJob> all, Job job) {
@@ -99,25 +92,37 @@ public final class StoredSlurmJobs {
     /** Returns a function that describes what a stored job waits for. Asks the controller at most once. */
     public Function<Job, String> descriptions() {
         Optional<List<SlurmJob>> all = known();
-        return job -> all.map(found -> describe(find(found, job)))
-                .orElse("it waits for Slurm, whose controller does not answer");
+        boolean isCurrent = withTickets.isCurrent();
+        return job -> all.flatMap(found -> find(found, job))
+                .map(StoredSlurmJobs::describe)
+                .orElse(
+                        isCurrent && all.isPresent()
+                                ? "Slurm no longer has this job; " + Adoptions.advice(job)
+                                : "it waits for Slurm, whose controller does not answer");
     }
 
-    static String describe(Optional<SlurmJob> found) {
-        if (found.isEmpty() || found.get().isOver()) {
-            return "Slurm no longer has this job, so it cannot resume; `fulcrum kill` removes it";
+    private static String describe(SlurmJob job) {
+        if (job.isOver()) {
+            return "it has ended in Slurm as " + job.state()
+                    + (careFor(job) == Care.END ? "" : "; see `fulcrum resume`");
         }
-        SlurmJob job = found.get();
         if (job.isAllocated()) {
             return "Slurm has started it on " + job.nodeList();
+        }
+        if (job.showsAdminHold()) {
+            return "it " + adminHold(job);
         }
         return isHeld(job)
                 ? "it is held in Slurm; see `fulcrum resume`"
                 : "it waits in Slurm's queue: " + job.waitsFor();
     }
 
+    private static String adminHold(SlurmJob job) {
+        return "is held in Slurm until an administrator runs `scontrol release " + job.handle() + "`";
+    }
+
     private static boolean isHeld(SlurmJob job) {
-        return job.isPending() && job.reason().toLowerCase(Locale.ROOT).contains("held");
+        return job.isPending() && job.isHeld();
     }
 
     /** Returns one line per job that is between two allocations and waits for Slurm, if a reader may see its user. */
@@ -206,23 +211,10 @@ public final class StoredSlurmJobs {
     public MoveResult resume(Job job, long bytes, boolean acceptsChangedFiles) throws OperatorException {
         long startNanos = System.nanoTime();
         try {
-            boolean unusedReopened = Tickets.reopen(present(job).id());
-            SlurmJob present = present(job);
-            Ticket ticket =
-                    Ticket.of(present).orElseThrow(() -> RequeueCheck.refusal(job, "has lost its AdminComment"));
-            if (present.isPending()
-                    && (ticket.state() == Ticket.State.HELD
-                            || isHeld(present) && ticket.isProtected()
-                            || acceptsChangedFiles)) {
-                Tickets.queue(
-                        present,
-                        (acceptsChangedFiles ? ticket.with(Ticket.Flag.FORCE) : ticket)
-                                .without(Ticket.Flag.RESTART)
-                                .with(Ticket.State.STORED));
-            }
+            enqueue(job, acceptsChangedFiles);
             while (true) {
                 LockSupport.parkNanos(POLL_NANOS);
-                present = present(job);
+                SlurmJob present = present(job);
                 long passedNanos = System.nanoTime() - startNanos;
                 if (Ticket.of(present).filter(Ticket::isOpen).isEmpty()
                         && jobs.storeEntries(job.id()).stream().noneMatch(StoreEntry::isJob)) {
@@ -244,10 +236,45 @@ public final class StoredSlurmJobs {
         }
     }
 
+    /**
+     * Also requeues a job that has failed in Slurm while it was stored. Slurm decides whether the user may lift a hold.
+     */
+    private static void enqueue(Job job, boolean acceptsChangedFiles) throws IOException, OperatorException {
+        SlurmJob before = present(job);
+        if (!isRecordOf(job, before) || before.isOver() && Ticket.of(before).isEmpty()) {
+            throw forgotten(job);
+        }
+        if (before.isOver() && careFor(before) != Care.END) {
+            SlurmController.requeueEnded(before);
+        }
+        boolean unusedReopened = Tickets.reopen(job.slurmId());
+        SlurmJob present = present(job);
+        Ticket ticket = Ticket.of(present).orElseThrow(() -> RequeueCheck.refusal(job, "has lost its AdminComment"));
+        boolean isInHandover = present.reservation().equals(BatchProxy.reservationOf(ticket.job()));
+        if (!present.isPending()
+                || !(ticket.state() == Ticket.State.HELD || present.isHeld() && !isInHandover || acceptsChangedFiles)) {
+            return;
+        }
+        Ticket ordered = (acceptsChangedFiles ? ticket.with(Ticket.Flag.FORCE) : ticket).without(Ticket.Flag.RESTART);
+        if (present.isHeld()) {
+            // The job may start as soon as it is released, so its settings come first.
+            Tickets.queue(present, ordered.with(Ticket.State.HELD));
+            Tickets.awaitNextSecond();
+            if (!SlurmController.releaseAsOwner(present)) {
+                Tickets.queue(present, ticket.with(Ticket.State.HELD));
+                throw RequeueCheck.refusal(job, adminHold(present));
+            }
+        }
+        Tickets.queueReleased(present, ordered);
+    }
+
     private static SlurmJob present(Job job) throws IOException, OperatorException {
         return SlurmController.job(job.slurmId())
                 .filter(found -> found.owner().uid() == job.uid())
-                .orElseThrow(() ->
-                        RequeueCheck.refusal(job, "is unknown to the controller, and needs an allocation to resume"));
+                .orElseThrow(() -> forgotten(job));
+    }
+
+    private static OperatorException forgotten(Job job) {
+        return RequeueCheck.refusal(job, "is unknown to the controller; " + Adoptions.advice(job));
     }
 }

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.SiteReservations;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -28,11 +30,21 @@ final class TargetReservation {
 
     /**
      * Reserves the whole local node, because it may be drained, and no other job must start while it is open. The same
-     * holds for all nodes of a job with several.
+     * holds for all nodes of a job with several. Refuses a new node that the site has reserved before the job's end.
      */
-    void create(RequeueRecord record) throws IOException {
+    void create(RequeueRecord record, SlurmJob slurmJob) throws IOException {
         boolean overlaps = record.target().equals(self) || record.hasPlaceholder() || job.hasPeers();
-        long left = record.ticket(System.currentTimeMillis()).leftSeconds();
+        long now = System.currentTimeMillis();
+        long left = record.ticket(now).leftSeconds();
+        if (overlaps && !record.target().equals(self)) {
+            SiteReservations.read()
+                    .requireFree(
+                            Stream.of(SlurmController.slurmName(record.target()).split(","))
+                                    .filter(node -> !slurmJob.isOn(node))
+                                    .toList(),
+                            now / 1000,
+                            record.endMillis(now) / 1000);
+        }
         SlurmController.reserve(new SlurmController.Reservation(
                 name,
                 record.target(),
@@ -51,9 +63,9 @@ final class TargetReservation {
     void bind(SlurmJob slurmJob, RequeueRecord record) throws IOException {
         try {
             if (!reservedNode.equals(record.target())) {
-                SlurmController.setHeld(slurmJob, true);
+                SlurmController.hold(slurmJob);
                 remove(Optional.of(slurmJob));
-                create(record);
+                create(record, slurmJob);
             }
             Ticket ticket = record.ticket(System.currentTimeMillis());
             SlurmController.change(job.slurmId(), now -> {

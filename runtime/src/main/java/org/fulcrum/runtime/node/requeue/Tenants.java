@@ -16,6 +16,7 @@ import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.StepHistory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,7 @@ final class Tenants {
 
     /** Notes a job that is still frozen. It may end, and its Epilog may run, before the next update. */
     void arrived(Job job) {
+        JobGroups.of(job.firstPid()).map(StepHistory::new).ifPresent(StepHistory::begin);
         Map<String, String> directories = context.jobs().privateDirectories(job);
         if (!directories.isEmpty()) {
             tenants.putIfAbsent(job, new Tenant(PrologDirectories.of(directories)));
@@ -134,11 +136,17 @@ final class Tenants {
         }
         Optional<Ticket> open = Ticket.of(found.get()).filter(Ticket::isOpen);
         if (open.isPresent()) {
-            if (open.get().state() != Ticket.State.MOVING || now - tenant.sinceMillis > OLD_NODE_MILLIS) {
-                Tickets.settle(found.get(), open.get());
+            if (open.get().state() != Ticket.State.MOVING) {
+                Tickets.settle(
+                        found.get(),
+                        open.get(),
+                        Math.max(0, tenant.sinceMillis - found.get().times().startSeconds() * 1000));
+            } else if (now - tenant.sinceMillis > OLD_NODE_MILLIS) {
+                Tickets.settle(found.get(), open.get(), 0);
             }
             return now + RETRY_MILLIS;
         }
+        Tickets.completeCount(found.get());
         return total.isEmpty() || found.get().times().endSeconds() == 0
                 ? Long.MAX_VALUE
                 : checkTime(job, found.get(), total.get(), now);
@@ -146,7 +154,8 @@ final class Tenants {
 
     private long checkTime(Job job, SlurmJob slurmJob, TotalTime total, long now) {
         Ticket ticket = Ticket.issue(slurmJob, job.id(), Ticket.State.STORED, Set.of(), now);
-        long bytes = JobGroups.of(job.firstPid()).map(JobGroups::anonymousBytes).orElse(0L);
+        long bytes = JobGroups.of(job.firstPid()).map(JobGroups::anonymousBytes).orElse(0L)
+                * Math.max(1, job.parts().size());
         long spareSeconds =
                 ticket.leftSeconds() - TotalTime.marginSeconds(ticket.terms().limitMinutes(), bytes);
         if (spareSeconds > 0) {

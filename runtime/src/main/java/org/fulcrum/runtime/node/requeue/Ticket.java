@@ -18,7 +18,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * script.
  *
  * @param job the id in Fulcrum
- * @param restarts Slurm's count of requeues during the allocation that the job has left, or in which it is protected
+ * @param restarts Slurm's count of requeues during the allocation that the job has left, or in which it runs
  * @param terms the job's settings before its first handover
  * @param leftSeconds the time that remains of the job's limit; 0 if it has no limit
  * @param moreSeconds the time that the job gets in addition when it resumes from storage
@@ -60,7 +60,9 @@ record Ticket(
         /** The ticket must become {@link State#PROTECTED} in the next allocation. */
         PROTECTED,
         /** The job has died, and nobody has ordered its resume. */
-        RESTART
+        RESTART,
+        /** The job has used srun in an earlier allocation. */
+        STEPS
     }
 
     /**
@@ -68,10 +70,29 @@ record Ticket(
      *
      * @param nodes the number of nodes that each allocation must have; 0 for a job with one node
      * @param share the processors that each of these nodes must give the job
+     * @param setMinutes the limit that Fulcrum has last given the job in Slurm; 0 if that is unknown
      */
-    record Terms(long limitMinutes, long minMinutes, int nice, boolean isRequeueable, int nodes, int share) {
+    record Terms(
+            long limitMinutes,
+            long minMinutes,
+            int nice,
+            boolean isRequeueable,
+            int nodes,
+            int share,
+            long setMinutes) {
         Terms(long limitMinutes, long minMinutes, int nice, boolean isRequeueable) {
-            this(limitMinutes, minMinutes, nice, isRequeueable, 0, 0);
+            this(limitMinutes, minMinutes, nice, isRequeueable, 0, 0, 0);
+        }
+
+        private Terms withLimits(long first, long set) {
+            return new Terms(
+                    first,
+                    first == 0 ? minMinutes : Math.min(minMinutes, first),
+                    nice,
+                    isRequeueable,
+                    nodes,
+                    share,
+                    set);
         }
     }
 
@@ -80,7 +101,10 @@ record Ticket(
 
     /** Returns the ticket of a job that begins to leave its allocation. */
     static Ticket issue(SlurmJob slurmJob, String job, State state, Set<Flag> flags, long nowMillis) {
-        Optional<Ticket> earlier = of(slurmJob).filter(ticket -> ticket.job.equals(job));
+        // The time that an allocation was granted also counts for another job that its user starts in it.
+        Optional<Ticket> earlier = of(slurmJob)
+                .filter(ticket -> ticket.job.equals(job) || ticket.restarts == slurmJob.restarts())
+                .map(ticket -> ticket.following(slurmJob));
         Optional<Terms> first = earlier.filter(
                         ticket -> ticket.state != State.PROTECTED || ticket.terms.limitMinutes != 0)
                 .map(Ticket::terms);
@@ -92,7 +116,8 @@ record Ticket(
                 slurmJob.nice(),
                 slurmJob.isRequeueable(),
                 hasOneNode ? 0 : slurmJob.demands().nodeCount(),
-                hasOneNode ? 0 : slurmJob.demands().perNode().processors());
+                hasOneNode ? 0 : slurmJob.demands().perNode().processors(),
+                0);
         Ticket issued = new Ticket(
                 job,
                 state,
@@ -105,7 +130,10 @@ record Ticket(
                         ? Math.max(0, times.startSeconds() + 60 * times.limitMinutes() - times.endSeconds())
                         : 0,
                 earlier.map(Ticket::grantedSeconds).orElse(0L));
-        return earlier.filter(Ticket::isProtected).isPresent() ? issued.with(Flag.PROTECTED) : issued;
+        return earlier.filter(ticket -> ticket.isProtected() && ticket.job.equals(job))
+                        .isPresent()
+                ? issued.with(Flag.PROTECTED)
+                : issued;
     }
 
     /** Returns the ticket of a job whose protection begins. */
@@ -159,7 +187,8 @@ record Ticket(
                         (int) number.applyAsLong("nice"),
                         number.applyAsLong("norequeue") == 0,
                         (int) number.applyAsLong("nodes"),
-                        (int) number.applyAsLong("share")),
+                        (int) number.applyAsLong("share"),
+                        number.applyAsLong("set")),
                 Stream.of(Flag.values())
                         .filter(flag -> number.applyAsLong(nameOf(flag)) != 0)
                         .collect(Collectors.toSet()),
@@ -188,6 +217,7 @@ record Ticket(
         add.accept("norequeue", terms.isRequeueable ? 0 : 1);
         add.accept("nodes", terms.nodes);
         add.accept("share", terms.share);
+        add.accept("set", terms.setMinutes);
         flags.stream().sorted().forEach(flag -> add.accept(nameOf(flag), 1));
         add.accept("left", leftSeconds);
         add.accept("more", moreSeconds);
@@ -252,6 +282,42 @@ record Ticket(
 
     Ticket withTime(long left, long more) {
         return new Ticket(job, state, restarts, terms, flags, left, more, grantedSeconds);
+    }
+
+    /** Returns this ticket with another {@link Terms#setMinutes}. */
+    Ticket withSetLimit(long minutes) {
+        return new Ticket(
+                job,
+                state,
+                restarts,
+                terms.withLimits(terms.limitMinutes, minutes),
+                flags,
+                leftSeconds,
+                moreSeconds,
+                grantedSeconds);
+    }
+
+    /**
+     * Returns this ticket with the limit that a person has given the job since Fulcrum's last change. The time used so
+     * far still counts against the total time.
+     */
+    Ticket following(SlurmJob slurmJob) {
+        long limit = slurmJob.times().limitMinutes();
+        long change = limit - terms.setMinutes;
+        long rounding = isOpen() || limit == 0 ? 0 : 1; // Slurm has derived the limit of a running job from its end
+        if (terms.setMinutes == 0 || Math.abs(change) <= rounding) {
+            return this;
+        }
+        Ticket whole = resumed();
+        return new Ticket(
+                job,
+                state,
+                restarts,
+                terms.withLimits(limit, limit),
+                flags,
+                limit == 0 || whole.leftSeconds == 0 ? 0 : Math.max(1, whole.leftSeconds + 60 * change),
+                0,
+                whole.grantedSeconds + 60 * Math.max(0, terms.limitMinutes - terms.setMinutes));
     }
 
     /** Returns this ticket for a job that resumes from storage, and so gets its additional time. */

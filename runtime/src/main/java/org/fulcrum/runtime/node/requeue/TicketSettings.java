@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.requeue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
@@ -41,20 +42,20 @@ final class TicketSettings {
 
     /** Returns the settings that let a stored job start anywhere. Slurm takes no priority for a job that is held. */
     static List<String> queued(SlurmJob job, Ticket ticket) {
-        List<String> settings = new ArrayList<>(
-                List.of(comment(job, ticket.with(Ticket.State.QUEUED)), "ReqNodeList=", "StartTime=now"));
-        settings.addAll(limit(job, ticket.resumed().leftSeconds()));
-        settings.addAll(shares(ticket));
-        if (ticket.goesFirst()) {
+        List<String> settings = new ArrayList<>(waiting(job, ticket.with(Ticket.State.QUEUED)));
+        if (ticket.goesFirst() && !job.isHeld()) {
             settings.add("Priority=" + Placeholder.TOP_PRIORITY);
         }
         return settings;
     }
 
-    /** Returns the settings of a stored job that must wait for a person. */
-    static List<String> held(SlurmJob job, Ticket ticket) {
-        List<String> settings = new ArrayList<>(List.of(comment(job, ticket), "ReqNodeList=", "StartTime=now"));
-        settings.addAll(limit(job, ticket.resumed().leftSeconds()));
+    /** Returns the settings of a stored job that waits, for the queue or for a person. */
+    static List<String> waiting(SlurmJob job, Ticket ticket) {
+        Ticket current = ticket.following(job);
+        long leftSeconds = current.resumed().leftSeconds();
+        List<String> settings = new ArrayList<>(List.of(
+                comment(job, current.withSetLimit(Math.ceilDiv(leftSeconds, 60))), "ReqNodeList=", "StartTime=now"));
+        settings.addAll(limit(job, leftSeconds));
         settings.addAll(shares(ticket));
         return settings;
     }
@@ -66,19 +67,24 @@ final class TicketSettings {
      */
     static List<String> settled(SlurmJob job, Ticket ticket, long endMillis, long nowMillis) {
         Ticket.Terms terms = ticket.terms();
-        // Further parts resume after this.
-        Set<Ticket.Flag> flags =
-                terms.nodes() > 0 && ticket.flags().contains(Ticket.Flag.FORCE) ? Set.of(Ticket.Flag.FORCE) : Set.of();
+        // Further parts resume after this, so they still need FORCE.
+        Set<Ticket.Flag> flags = ticket.flags().stream()
+                .filter(flag -> flag == Ticket.Flag.STEPS || flag == Ticket.Flag.FORCE && terms.nodes() > 0)
+                .collect(Collectors.toSet());
+        long shiftSeconds = endMillis == 0
+                ? 0
+                : Math.max(endMillis, nowMillis) / 1000 - job.times().endSeconds();
+        long nextLimit = job.times().limitMinutes() + (shiftSeconds + 30) / 60; // as Slurm rounds a new end
         boolean isNeeded = !flags.isEmpty()
                 || ticket.grantedSeconds() > 0
-                || terms.limitMinutes() != job.times().limitMinutes()
+                || terms.limitMinutes() != nextLimit
                 || terms.minMinutes() != job.times().minMinutes();
         Ticket rest = new Ticket(
                 ticket.job(),
                 ticket.isProtected() ? Ticket.State.PROTECTED : Ticket.State.RUNNING,
-                ticket.isProtected() ? job.restarts() : 0,
+                job.restarts(),
                 isNeeded
-                        ? new Ticket.Terms(terms.limitMinutes(), terms.minMinutes(), 0, true)
+                        ? new Ticket.Terms(terms.limitMinutes(), terms.minMinutes(), 0, true, 0, 0, nextLimit)
                         : new Ticket.Terms(0, 0, 0, true),
                 flags,
                 0,
@@ -100,8 +106,26 @@ final class TicketSettings {
         return settings;
     }
 
-    /** Returns the settings of a job whose script starts again, after a requeue that was not Fulcrum's. */
-    static List<String> restarted(SlurmJob job, Ticket ticket) {
+    /** Returns the settings that move the end of a running job by whole minutes. */
+    static List<String> extended(SlurmJob job, long minutes, long nowMillis) {
+        List<String> settings = new ArrayList<>(
+                List.of("EndTime=now+" + Math.max(2, job.times().endSeconds() + 60 * minutes - nowMillis / 1000)));
+        Ticket.of(job)
+                .filter(ticket -> ticket.terms().setMinutes() != 0)
+                .ifPresent(ticket -> settings.add(
+                        comment(job, ticket.withSetLimit(ticket.terms().setMinutes() + minutes))));
+        return settings;
+    }
+
+    /**
+     * Returns the settings of a job whose script starts again, after a requeue that was not Fulcrum's. Returns none
+     * unless the controller has counted that requeue.
+     */
+    static List<String> restarted(SlurmJob job, Ticket closed) {
+        if (job.restarts() <= closed.restarts()) {
+            return List.of();
+        }
+        Ticket ticket = closed.following(job);
         List<String> settings = new ArrayList<>(List.of("AdminComment=" + Ticket.without(job.adminComment())));
         if (ticket.terms().limitMinutes() != 0) {
             settings.add("TimeLimit=" + ticket.terms().limitMinutes());

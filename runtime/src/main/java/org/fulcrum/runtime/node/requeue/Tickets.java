@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.slurm.BatchProxy;
@@ -21,38 +22,50 @@ final class Tickets {
 
     /** Puts a stored job that waits into the queue, or leaves it held if its ticket says so. */
     static void queue(SlurmJob job, Ticket ticket) throws IOException {
-        boolean staysHeld = ticket.state() == Ticket.State.HELD;
+
         if (!job.reservation().isEmpty()) {
             SlurmController.update(job, "ReservationName=");
         }
-        if (!staysHeld) {
+        if (ticket.state() == Ticket.State.HELD) {
+            SlurmController.change(
+                    job.id(),
+                    now -> now.isPending() && isCurrent(now, ticket) ? TicketSettings.waiting(now, ticket) : List.of());
+        } else {
             awaitNextSecond();
-            SlurmController.setHeld(job, false);
+            SlurmController.release(job);
+            queueReleased(job, ticket);
         }
+    }
+
+    /** Like {@link #queue}, but lifts no hold. */
+    static void queueReleased(SlurmJob job, Ticket ticket) throws IOException {
         SlurmController.change(
                 job.id(),
-                now -> !now.isPending() || !isCurrent(now, ticket)
-                        ? List.of()
-                        : staysHeld ? TicketSettings.held(now, ticket) : TicketSettings.queued(now, ticket));
+                now -> now.isPending() && isCurrent(now, ticket) ? TicketSettings.queued(now, ticket) : List.of());
     }
 
     /**
      * Takes back everything that a handover has changed, at the job's new home. The job's time has run again since the
-     * start of its allocation.
+     * start of its allocation, except for {@code loadMillis} in which its image was read.
      */
-    static void settle(SlurmJob job, Ticket ticket) throws IOException {
-        if (job.reservation().equals(BatchProxy.reservationOf(ticket.job()))) {
-            SlurmController.update(job, "ReservationName=");
-            SlurmController.removeReservation(job.reservation());
-        }
+    static void settle(SlurmJob job, Ticket ticket, long loadMillis) throws IOException {
+        leaveReservation(job, ticket.job());
         if (ticket.state() == Ticket.State.QUEUED && ticket.goesFirst()) {
-            SlurmController.setHeld(job, false);
+            SlurmController.release(job);
         }
-        Ticket resumed = ticket.resumed();
-        settle(
+        SlurmController.change(
                 job.id(),
-                resumed,
-                resumed.leftSeconds() == 0 ? 0 : (job.times().startSeconds() + resumed.leftSeconds()) * 1000);
+                now -> Ticket.of(now)
+                        .filter(_ -> now.isAllocated() && isCurrent(now, ticket))
+                        .map(stored -> stored.following(now).resumed())
+                        .map(resumed -> TicketSettings.settled(
+                                now,
+                                resumed,
+                                resumed.leftSeconds() == 0
+                                        ? 0
+                                        : (job.times().startSeconds() + resumed.leftSeconds()) * 1000 + loadMillis,
+                                System.currentTimeMillis()))
+                        .orElse(List.of()));
     }
 
     /** Closes the ticket of a job that runs in an allocation again, unless another node has done that. */
@@ -62,6 +75,28 @@ final class Tickets {
                 now -> now.isAllocated() && Ticket.of(now).isPresent() && isCurrent(now, ticket)
                         ? TicketSettings.settled(now, ticket, endMillis, System.currentTimeMillis())
                         : List.of());
+    }
+
+    /** Removes the reservation in which a job has started. Slurm would end the job with that reservation. */
+    static void leaveReservation(SlurmJob job, String jobId) throws IOException {
+        if (job.reservation().equals(BatchProxy.reservationOf(jobId))) {
+            SlurmController.update(job, "ReservationName=");
+            SlurmController.removeReservation(job.reservation());
+        }
+    }
+
+    /** Adds the count of requeues to the ticket of a running job, if release 0.3 has left it out. */
+    static void completeCount(SlurmJob job) throws IOException {
+        Optional<Ticket> old = Ticket.of(job)
+                .filter(ticket ->
+                        ticket.state() == Ticket.State.RUNNING && ticket.restarts() == 0 && job.restarts() > 0);
+        if (old.isPresent()) {
+            SlurmController.change(
+                    job.id(),
+                    now -> Ticket.of(now).equals(old)
+                            ? List.of(TicketSettings.comment(now, old.get().withRestarts(job.restarts())))
+                            : List.of());
+        }
     }
 
     /** Opens the ticket of a protected job that Slurm has requeued. Returns false for any other job. */
@@ -75,8 +110,8 @@ final class Tickets {
     }
 
     /**
-     * Removes the closed ticket of a job that cannot continue. If that job has moved, Slurm gets its whole time limit
-     * again.
+     * Removes the closed ticket of a requeued job that cannot continue. If that job has moved, Slurm gets its whole
+     * time limit again.
      */
     static void remove(String slurmId, String jobId) throws IOException {
         SlurmController.change(

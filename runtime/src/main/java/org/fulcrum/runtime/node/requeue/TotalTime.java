@@ -16,7 +16,7 @@ record TotalTime(Duration time, Optional<String> warning) {
 
     private static final long MIN_MARGIN_SECONDS = 20;
 
-    /** The assumed speed of the checkpoint directory. Slurm's limit is extended if it is slower. */
+    /** The assumed speed of the checkpoint directory. {@link TimeRenewals} extends Slurm's limit if it is slower. */
     private static final long BYTES_PER_SECOND = 200_000_000;
 
     /** Reads the variable of a job. {@code max} is zero if the site does not allow a total time. */

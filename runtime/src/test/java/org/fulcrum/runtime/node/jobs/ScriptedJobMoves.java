@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +88,11 @@ public final class ScriptedJobMoves implements JobMoves {
         if (!open.removeIf(move -> move.job().id().equals(jobId))) {
             throw new OperatorException("not-in-doubt", "not in doubt");
         }
+    }
+
+    @Override
+    public Optional<Path> statusFile(Job job) {
+        return Optional.empty();
     }
 
     @Override

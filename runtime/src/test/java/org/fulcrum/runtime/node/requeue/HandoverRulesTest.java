@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.junit.jupiter.api.Test;
@@ -123,5 +124,52 @@ class HandoverRulesTest {
         assertEquals(List.of(), directories.removable());
         Files.delete(root.resolve("node/ann/job.1"));
         assertEquals(List.of(root + "/job/ann/job.1"), directories.removable());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1030, 1014, running, true",
+        "1030, 1015, running, false",
+        "1600, 1030, running, false",
+        "1600, 1500, stored, true"
+    })
+    void tasksGetTheSignalOfAPreemptionIfTheJobIsNotBeingStored(String end, long now, String state, boolean waits) {
+        SlurmJob job = SlurmJob.of(Map.of(
+                "TimeLimit",
+                "60",
+                "PreemptTime",
+                "1000",
+                "EndTime",
+                end,
+                "admin_comment",
+                "fulcrum:job=j-a,state=" + state));
+        assertEquals(waits, Preemptions.mayStillBeStored(job, now));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TIMEOUT, j-a, 5, 1, none",
+        "RUNNING, j-other, 5, 1, none",
+        "PENDING, j-a, 5, 1, still has",
+        "CANCELLED, j-a, 5, 1, cancelled",
+        "TIMEOUT, j-a, 6, 1, another job",
+        "TIMEOUT, j-a, 5, 2, --nodes=1"
+    })
+    void newSlurmJobTakesOnlyAnAbandonedJobOfItsUser(
+            String state, String ticket, String uid, String nodes, String cause) {
+        String obstacle = Adoptions.obstacle(
+                        new Job("j-a", "", "", 5, "ann", 0, 1, 0, 0, 0, "7"),
+                        Optional.of(SlurmJob.of(Map.of(
+                                "JobID",
+                                "7",
+                                "UserID",
+                                "5",
+                                "State",
+                                state,
+                                "admin_comment",
+                                "fulcrum:job=" + ticket + ",state=held"))),
+                        SlurmJob.of(Map.of("JobID", "8", "UserID", uid, "NumNodes", nodes)))
+                .orElse("none");
+        assertTrue(obstacle.contains(cause), obstacle);
     }
 }

@@ -63,13 +63,50 @@ class TicketTest {
                 Ticket.issue(job("RUNNING", "1:00:00", 4600, ""), "j-a", Ticket.State.MOVING, Set.of(), 2_800_000);
         List<String> settled =
                 TicketSettings.settled(job("RUNNING", "30:00", 4630, first.addTo("")), first, 4_600_000, 2_830_000);
-        assertEquals(List.of("AdminComment=fulcrum:job=j-a,state=running,limit=60", "EndTime=now+1770"), settled);
+        assertEquals(
+                List.of("AdminComment=fulcrum:job=j-a,state=running,limit=60,set=30", "EndTime=now+1770"), settled);
         SlurmJob moved = job("RUNNING", "30:00", 4600, settled.getFirst().split("=", 2)[1]);
         Ticket second = Ticket.issue(moved, "j-a", Ticket.State.STORED, Set.of(Ticket.Flag.FIRST), 4_539_000);
         assertEquals(
                 List.of("TimeLimit=2", "Priority=4294967293"),
                 TicketSettings.queued(moved, second).subList(3, 5));
-        assertEquals(List.of("AdminComment=", "TimeLimit=60"), TicketSettings.restarted(moved, second));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 30:00, ''", "3, 30:00, TimeLimit=60", "3, 29:00, TimeLimit=60", "3, 5:00:00, TimeLimit=300"})
+    void onlyARequeueThatSlurmHasCountedRenewsTheLimit(String restarts, String limit, String setting) {
+        SlurmJob job = SlurmJob.of(Map.of("RestartCnt", restarts, "TimeLimit", limit));
+        Ticket closed = Ticket.in("fulcrum:job=j-a,state=running,restarts=2,limit=60,set=30")
+                .orElseThrow();
+        assertEquals(
+                setting.isEmpty() ? List.of() : List.of("AdminComment=", setting),
+                TicketSettings.restarted(job, closed));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30:00, 1790", "31:00, 1850", "5:00:00, 17990", "20:00, 1190", "UNLIMITED, 0"})
+    void storedJobGetsTheLimitThatAPersonHasSet(String limit, long leftSeconds) {
+        SlurmJob running = job("RUNNING", "1:00:00", 4600, "");
+        String held = TicketSettings.waiting(
+                        running, Ticket.issue(running, "j-a", Ticket.State.HELD, Set.of(), 2_810_000))
+                .getFirst();
+        SlurmJob changed = job("PENDING", limit, 0, held);
+        SlurmJob started = job(
+                "RUNNING",
+                limit,
+                0,
+                TicketSettings.queued(changed, Ticket.of(changed).orElseThrow()).getFirst());
+        for (SlurmJob job : List.of(changed, started)) {
+            assertEquals(
+                    leftSeconds, Ticket.of(job).orElseThrow().following(job).leftSeconds());
+        }
+    }
+
+    @Test
+    void neitherALowerLimitNorASecondJobRenewsTheTotalTime() {
+        SlurmJob job = job("RUNNING", "5:00", 1300, "fulcrum:job=j-a,state=running,limit=60,set=10,granted=3600");
+        Ticket ticket = Ticket.issue(job, "j-b", Ticket.State.STORED, Set.of(), 1_280_000);
+        assertEquals(115 * 60, 60 * ticket.terms().limitMinutes() + ticket.grantedSeconds());
     }
 
     @Test
