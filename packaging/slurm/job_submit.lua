@@ -2,7 +2,7 @@
 --
 -- If your site has a job_submit.lua already, write this line at its top:
 --     dofile("/usr/share/fulcrum/slurm/job_submit.lua")
--- Then call fulcrum_add_proxy(job_desc) in your own slurm_job_submit. Return slurm.ERROR there if
+-- Then call fulcrum_add_proxy(job_desc) in your own slurm_job_submit. Return slurm.ESLURM_ACCESS_DENIED there if
 -- fulcrum_refuses(job_desc, nil, uid) is true, and in your slurm_job_modify if fulcrum_refuses(job_desc, job, uid) is.
 --
 -- A user keeps the proxy out of a job with the line "#FULCRUM off" in the script, or with FULCRUM_PROXY=off in the
@@ -105,11 +105,13 @@ function fulcrum_refuses(job_desc, job, uid)
     return cause ~= nil
 end
 
+local denied = slurm.ESLURM_ACCESS_DENIED or slurm.ERROR
+
 function slurm_job_submit(job_desc, partitions, uid)
     fulcrum_add_proxy(job_desc)
-    return fulcrum_refuses(job_desc, nil, uid) and slurm.ERROR or slurm.SUCCESS
+    return fulcrum_refuses(job_desc, nil, uid) and denied or slurm.SUCCESS
 end
 
 function slurm_job_modify(job_desc, job, partitions, uid)
-    return fulcrum_refuses(job_desc, job, uid) and slurm.ERROR or slurm.SUCCESS
+    return fulcrum_refuses(job_desc, job, uid) and denied or slurm.SUCCESS
 end

@@ -285,7 +285,7 @@ class FullSlurmTest extends SlurmSite {
         try (BatchJob job = new BatchJob(lab, "-t 20", SCRIPT)) {
             String update = "scontrol update JobId=" + job.id() + " TimeLimit=";
             run("fulcrum hibernate " + job.name());
-            assertContains("only an administrator", attempt(AS_USER + update + 30));
+            assertContains("denied", attempt(AS_USER + update + 30));
             run((minutes < 20 ? AS_USER : "") + update + minutes + " && " + resume + job.id());
             job.awaitSettled();
             assertEquals(minutes + ":00", job.field("TimeLimit"));
@@ -311,16 +311,19 @@ class FullSlurmTest extends SlurmSite {
         }
     }
 
-    @Test
-    void requeuedScriptWaitsWhileTheCheckpointDirectoryFails() throws IOException {
-        String store = run("ls -d " + lab.stateDirectory() + "/checkpoints/*");
+    @ParameterizedTest
+    @ValueSource(strings = {"", "/j-*/label"})
+    void requeuedScriptWaitsWhileTheCheckpointDirectoryFails(String lostPart) throws IOException {
+        String count = "cat " + lab.stateDirectory() + "/n*/*.log | grep 'waits for the checkpoint directory' | wc -l";
+        int before = Integer.parseInt(run(count));
         try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
             run("fulcrum hibernate " + job.name() + "; scontrol update AdminComment=lost JobId=" + job.id());
-            run("mv " + store + " " + store + ".away; scontrol release " + job.id());
+            String lost = run("ls -d " + lab.stateDirectory() + "/checkpoints/*" + lostPart);
+            run("mv " + lost + " " + lost + "-away; scontrol release " + job.id());
             try {
-                awaitText("waits for the checkpoint directory", "cat " + lab.stateDirectory() + "/n*/*.log");
+                awaitOutput(Integer.toString(before + 1), "n3", count);
             } finally {
-                run("mv " + store + ".away " + store + "; scontrol update AdminComment= JobId=" + job.id());
+                run("mv " + lost + "-away " + lost + "; scontrol update AdminComment= JobId=" + job.id());
             }
             assertEndsOn(job.field("NodeList"), job);
         }

@@ -237,7 +237,7 @@ class SlurmHandoverTest extends SlurmSite {
         try (BatchJob job = new BatchJob(lab, options, SCRIPT)) {
             job.migrate("n2").requireSuccess();
             awaitOutput("1", "n2", "ls -l /proc/$(pgrep -ox fulcrum-slurm)/fd | grep -c status");
-            BatchJob.shell(lab, "n2", "kill $(cat " + lab.stateDirectory() + "/n2/runtime.pid)");
+            runtime.terminate();
             runtime.awaitEnd();
             try {
                 job.resume();
@@ -342,6 +342,7 @@ class SlurmHandoverTest extends SlurmSite {
             delimiter = '|',
             value = {
                 "-c 1 | srun sh -c 'touch ready; exec sleep 600' | has a running srun",
+                "--export=ALL,SLURM_STEPMGR=n1 | touch ready; sleep 600; srun true | unset SLURM_STEPMGR",
                 "-N 2 -w n1,n2 | touch ready; exec sleep 600 | has several nodes",
                 "--open-mode truncate | touch ready; exec sleep 600 | would lose its output"
             })

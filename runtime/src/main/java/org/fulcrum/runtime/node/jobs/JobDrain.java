@@ -59,6 +59,7 @@ final class JobDrain {
     private final Map<String, JobSize> sizes = new HashMap<>();
 
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
+    private volatile String lastStayingJob = "";
 
     JobDrain(JobMover mover, Executor threads, LongSupplier clockMillis) {
         this.registry = mover.registry();
@@ -221,10 +222,14 @@ final class JobDrain {
                 .orElse(0);
     }
 
-    /** Returns a job that could not leave even if another node had room. Changes nothing. */
+    /**
+     * Returns a job that could not leave even if another node had room. Examines its last result first, so that a
+     * repeated search leaves the other jobs alone.
+     */
     Optional<NodeNeed> firstStayingJob(boolean hibernates) {
-        return registry.running().stream()
-                .filter(job -> !flights.containsKey(job.id()))
+        String last = lastStayingJob;
+        Optional<NodeNeed> staying = registry.running().stream()
+                .sorted(Comparator.comparing(job -> !job.id().equals(last)))
                 .flatMap(job -> lastingBlocker(job, Optional.empty())
                         .filter(_ -> !hibernates
                                 || lastingBlocker(job, Optional.of(Job.STORAGE)).isPresent())
@@ -232,6 +237,8 @@ final class JobDrain {
                         .map(reason -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), reason.text()).shownAs(job.shownId()))
                         .stream())
                 .findFirst();
+        staying.ifPresent(need -> lastStayingJob = need.subject());
+        return staying;
     }
 
     private Optional<Reason> lastingBlocker(Job job, Optional<String> target) {

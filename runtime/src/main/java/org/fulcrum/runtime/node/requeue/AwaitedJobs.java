@@ -55,7 +55,7 @@ final class AwaitedJobs {
         }
         // A controller that has crashed may have lost the ticket.
         List<StoreEntry> entries = protectedId.isPresent()
-                ? list(protectedId.get()).stream()
+                ? list(protectedId.get(), uid).stream()
                         .filter(entry -> entry.user().uid() == uid)
                         .toList()
                 : entriesOf(slurmId, uid);
@@ -95,9 +95,16 @@ final class AwaitedJobs {
     }
 
     /** After any other error than {@code not-now}, a proxy decides by the ticket alone, or gives up after 30 min. */
-    private List<StoreEntry> list(String jobId) throws OperatorException {
+    private List<StoreEntry> list(String jobId, int uid) throws OperatorException {
         try {
             List<StoreEntry> entries = jobs.storeEntries(jobId);
+            for (StoreEntry entry : entries) {
+                // The resume of a known job reports a damaged label itself.
+                if (mayHideJob(entry, uid) && (jobId.isEmpty() || !entry.isJob())) {
+                    throw new OperatorException(
+                            Obstacle.STORAGE.code(), entry.name() + " cannot be read: " + entry.problem());
+                }
+            }
             isStoreFailing.set(false);
             return entries;
         } catch (OperatorException e) {
@@ -111,9 +118,18 @@ final class AwaitedJobs {
         }
     }
 
+    /**
+     * Returns whether an error may have hidden the label or the lease of a user's job. The uid -1 is an unknown owner.
+     */
+    private static boolean mayHideJob(StoreEntry entry, int uid) {
+        return (entry.user().uid() == uid || entry.user().uid() == -1)
+                && entry.label().isEmpty()
+                && (entry.files().isEmpty() || entry.isJob() || mayBecomeJob(entry));
+    }
+
     /** The youngest job is first. */
     private List<StoreEntry> entriesOf(String slurmId, int uid) throws OperatorException {
-        return list("").stream()
+        return list("", uid).stream()
                 .filter(entry -> entry.label()
                         .map(StoredJob::job)
                         .filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() == 0)

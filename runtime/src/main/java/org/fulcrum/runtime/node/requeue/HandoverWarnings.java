@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.requeue;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -20,23 +19,15 @@ final class HandoverWarnings {
         return Pattern.compile("(?m)^[^#\\n]*\\b(" + words + ")\\b");
     }
 
-    /**
-     * Returns the warnings about the text of a batch script. With {@code enable_stepmgr}, a job has a step manager on
-     * its node.
-     */
-    static List<String> ofScript(String script, boolean hasStepManager) {
-        List<String> warnings = new ArrayList<>();
-        if (hasStepManager && containsSrun(script)) {
-            warnings.add(
-                    "the script contains srun, which would ask the old node after the move; let the script unset SLURM_STEPMGR");
-        }
-        NODE_NAMES
+    /** Returns the warnings about the text of a batch script. */
+    static List<String> ofScript(String script) {
+        return NODE_NAMES
                 .matcher(script)
                 .results()
-                .findFirst()
-                .ifPresent(found -> warnings.add("the script contains " + found.group(1)
-                        + ", but Slurm's variables will still name the old node"));
-        return warnings;
+                .limit(1)
+                .map(found -> "the script contains " + found.group(1)
+                        + ", but Slurm's variables will still name the old node")
+                .toList();
     }
 
     static boolean containsSrun(String script) {

@@ -49,6 +49,9 @@ record RequeueCheck(
     private static final String ADVICE = "; next time, submit it with FULCRUM_NETWORK=on";
     private static final String AS_GUESTS = "; its processes can still move as guests";
 
+    /** With {@code enable_stepmgr}, this variable names the node that manages the steps of a job. */
+    private static final String STEP_MANAGER = "SLURM_STEPMGR";
+
     /** Assumed max difference between the clocks of the controller and of this node. */
     private static final long CLOCK_SKEW_SECONDS = 1;
 
@@ -109,6 +112,16 @@ record RequeueCheck(
             throw refusal(job, "must start again, because the preemption may have killed its srun" + ADVICE);
         }
         String script = job.isPart() ? "" : script(settings, self, job.slurmId());
+        boolean startsSteps = lastStepSeconds != 0
+                || HandoverWarnings.containsSrun(script)
+                || Ticket.of(slurmJob)
+                        .filter(ticket -> ticket.flags().contains(Ticket.Flag.STEPS))
+                        .isPresent();
+        if (startsSteps && !proxy.variable(STEP_MANAGER).isEmpty() && !script.contains(STEP_MANAGER)) {
+            throw refusal(
+                    job,
+                    "uses srun, which would still ask this node after the move; let the script unset " + STEP_MANAGER);
+        }
         SlurmNode node =
                 SlurmController.node(self).orElseThrow(() -> refusal(job, "runs on a node that Slurm does not know"));
         List<SlurmPartition> partitions = cluster.partitions().get(maxAge);
@@ -116,8 +129,7 @@ record RequeueCheck(
                         settings.handoverRisks().stream()
                                 .map(SlurmSettings.Problem::describe)
                                 .toList(),
-                        HandoverWarnings.ofScript(
-                                script, !proxy.variable("SLURM_STEPMGR").isEmpty()),
+                        HandoverWarnings.ofScript(script),
                         HandoverWarnings.ofBindings(proxy))
                 .flatMap(List::stream)
                 .map(Obstacle.SLURM::warning)
@@ -137,11 +149,7 @@ record RequeueCheck(
                         .or(() -> shutdownObstacle(node)),
                 warnings,
                 PowerSaving.idleLimit(settings, node, partitions),
-                lastStepSeconds != 0
-                        || HandoverWarnings.containsSrun(script)
-                        || Ticket.of(slurmJob)
-                                .filter(ticket -> ticket.flags().contains(Ticket.Flag.STEPS))
-                                .isPresent());
+                startsSteps);
     }
 
     private static Optional<String> settingsObstacle(BatchProxy proxy, boolean hasOutput, SlurmSettings settings) {

@@ -102,15 +102,16 @@ final class TimeRenewals {
         if (left == 0 || !job.isRunning() || job.isPreempted()) {
             return List.of();
         }
+        if (Ticket.of(job)
+                .filter(ticket -> ticket.isOpen() && ticket.leftSeconds() != 0)
+                .isPresent()) {
+            return left < 60 * RESERVE_MINUTES ? TicketSettings.extended(job, RESERVE_MINUTES, nowMillis) : List.of();
+        }
         Transfer transfer = Objects.requireNonNull(byJob.get(jobId));
         if (transfer.firstLeftSeconds == 0) {
             transfer.firstLeftSeconds = left;
         }
-        long minutes = Ticket.of(job)
-                        .filter(ticket -> ticket.isOpen() && ticket.leftSeconds() != 0)
-                        .isPresent()
-                ? (left < 60 * RESERVE_MINUTES ? RESERVE_MINUTES : 0)
-                : (transfer.firstLeftSeconds - left) / 60;
+        long minutes = (transfer.firstLeftSeconds - left) / 60;
         return minutes > 0 ? TicketSettings.extended(job, minutes, nowMillis) : List.of();
     }
 }

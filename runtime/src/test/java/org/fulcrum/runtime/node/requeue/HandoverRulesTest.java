@@ -35,11 +35,10 @@ class HandoverRulesTest {
 
     @Test
     void onlyScriptThatUsesTheNodeListGetsAWarning() {
-        assertEquals(
-                List.of(), HandoverWarnings.ofScript("#!/bin/sh\n# no srun, no mpirun\necho $SLURM_JOB_ID\n", false));
+        assertEquals(List.of(), HandoverWarnings.ofScript("#!/bin/sh\n# no srun, no mpirun\necho $SLURM_JOB_ID\n"));
         assertEquals(
                 List.of("the script contains SLURM_JOB_NODELIST, but Slurm's variables will still name the old node"),
-                HandoverWarnings.ofScript("#!/bin/sh\nssh ${SLURM_JOB_NODELIST} true\n", false));
+                HandoverWarnings.ofScript("#!/bin/sh\nssh ${SLURM_JOB_NODELIST} true\n"));
     }
 
     @Test

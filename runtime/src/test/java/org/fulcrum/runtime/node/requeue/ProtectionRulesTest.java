@@ -76,7 +76,9 @@ class ProtectionRulesTest {
                 Ticket.issue(job("RUNNING", "n1", 0, "j-a,state=protected"), "j-a", Ticket.State.MOVING, Set.of(), 0);
         assertFalse(moving.isOfRestart());
         SlurmJob moved = SlurmJob.of(Map.of("State", "RUNNING", "RestartCnt", "1", "TimeLimit", "12:00", "Nice", "7"));
-        assertEquals("j-a,state=protected,restarts=1,limit=20,set=12", commentIn(TicketSettings.settled(moved, moving, 0, 0)));
+        assertEquals(
+                "j-a,state=protected,restarts=1,limit=20,set=12",
+                commentIn(TicketSettings.settled(moved, moving, 0, 0)));
     }
 
     @ParameterizedTest
