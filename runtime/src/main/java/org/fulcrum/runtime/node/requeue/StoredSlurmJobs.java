@@ -259,7 +259,6 @@ public final class StoredSlurmJobs {
         if (present.isHeld()) {
             // The job may start as soon as it is released, so its settings come first.
             Tickets.queue(present, ordered.with(Ticket.State.HELD));
-            Tickets.awaitNextSecond();
             if (!SlurmController.releaseAsOwner(present)) {
                 Tickets.queue(present, ticket.with(Ticket.State.HELD));
                 throw RequeueCheck.refusal(job, adminHold(present));

@@ -22,7 +22,7 @@ final class Tickets {
 
     /** Puts a stored job that waits into the queue, or leaves it held if its ticket says so. */
     static void queue(SlurmJob job, Ticket ticket) throws IOException {
-
+        awaitNextSecond(); // also for a held job, which a person may release at once
         if (!job.reservation().isEmpty()) {
             SlurmController.update(job, "ReservationName=");
         }
@@ -31,7 +31,6 @@ final class Tickets {
                     job.id(),
                     now -> now.isPending() && isCurrent(now, ticket) ? TicketSettings.waiting(now, ticket) : List.of());
         } else {
-            awaitNextSecond();
             SlurmController.release(job);
             queueReleased(job, ticket);
         }
