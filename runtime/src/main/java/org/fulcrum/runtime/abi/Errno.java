@@ -144,7 +144,6 @@ public final class Errno {
     /** Directory not empty. */
     public static final int ENOTEMPTY = 39;
 
-
     /** The user's quota is used up. */
     public static final int EDQUOT = 122;
 

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.job.move;
 
-import org.fulcrum.runtime.job.protection.RemovedFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +10,7 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.protection.RemovedFiles;
 import org.fulcrum.runtime.job.protection.Rollback;
 import org.fulcrum.runtime.job.protection.RollbackNotes;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
@@ -119,7 +119,8 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
                             + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS));
             if (rollback.keepRemoved(kept)) {
                 for (String directory : RemovedFiles.withAnnexes(agent, kept)) {
-                    new RolledBackFiles(agent, directory).seal(context.store().keys().current());
+                    new RolledBackFiles(agent, directory)
+                            .seal(context.store().keys().current());
                 }
                 notes.add(RollbackNotes.Kind.RESTART, "the files of that work stay in " + kept + " for 7 days");
             }

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.job.protection;
 
-import java.util.stream.IntStream;
 import static org.fulcrum.runtime.abi.OpenFlags.NAME_MAX;
 import static org.fulcrum.runtime.abi.OpenFlags.O_APPEND;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
@@ -11,6 +10,7 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
@@ -148,7 +148,9 @@ public final class RemovedFiles implements AutoCloseable {
     }
 
     private boolean createAnnex(String annex) {
-        if (linksIn(directory).noneMatch(link -> agent.call(Nr.SYMLINK, annex, link) == 0 || FileCalls.link(agent, link).equals(annex))) {
+        if (linksIn(directory)
+                .noneMatch(link -> agent.call(Nr.SYMLINK, annex, link) == 0
+                        || FileCalls.link(agent, link).equals(annex))) {
             return false;
         }
         agent.call(Nr.MKDIR, annex, 0700);

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.job.service;
 
-import org.fulcrum.runtime.job.protection.RemovedFiles;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
@@ -33,6 +32,7 @@ import org.fulcrum.runtime.job.move.MoveRecord;
 import org.fulcrum.runtime.job.move.MoveRecords;
 import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
+import org.fulcrum.runtime.job.protection.RemovedFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.RolledBackFiles;
 import org.fulcrum.runtime.job.store.StoreEntry;
@@ -274,7 +274,8 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                 .rolledBackBefore(System.currentTimeMillis() - ROLLED_BACK_LIFETIME.toMillis())
                 .forEach((path, owner) -> {
                     try (UserAgent agent = context.agentOf(owner, 0)) {
-                        RemovedFiles.withAnnexes(agent, path).forEach(directory -> new RolledBackFiles(agent, directory).removeIfSealed(keys));
+                        RemovedFiles.withAnnexes(agent, path)
+                                .forEach(directory -> new RolledBackFiles(agent, directory).removeIfSealed(keys));
                     }
                 });
     }

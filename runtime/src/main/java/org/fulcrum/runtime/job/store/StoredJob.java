@@ -89,6 +89,26 @@ public record StoredJob(
                 restartWarnings);
     }
 
+    /** Returns the label of the same image with another description of its job. */
+    public StoredJob with(Job changed) {
+        return new StoredJob(
+                changed,
+                user,
+                accountGroups,
+                terms,
+                processor,
+                withheld,
+                memoryBytes,
+                resumesAutomatically,
+                storedMillis,
+                node,
+                release,
+                seal,
+                checkpoint,
+                pageFiles,
+                restartWarnings);
+    }
+
     /** The {@link ProcessTerms} of the job. */
     public record Terms(
             @Numbered(1) ProcessTerms.Kind kind,

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.node.requeue;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -20,25 +19,15 @@ final class HandoverWarnings {
         return Pattern.compile("(?m)^[^#\\n]*\\b(" + words + ")\\b");
     }
 
-    /**
-     * Returns the warnings about the text of a batch script. With {@code enable_stepmgr}, a job has a step manager on
-     * its node.
-     */
-    static List<String> ofScript(String script, boolean hasStepManager) {
-        List<String> warnings = new ArrayList<>();
-        if (containsSrun(script)) {
-            warnings.add(
-                    hasStepManager
-                            ? "the script contains srun, which would ask the old node after the move; let the script unset SLURM_STEPMGR"
-                            : "the script contains srun, which fails if it starts during the handover");
-        }
-        NODE_NAMES
+    /** Returns the warnings about the text of a batch script. */
+    static List<String> ofScript(String script) {
+        return NODE_NAMES
                 .matcher(script)
                 .results()
-                .findFirst()
-                .ifPresent(found -> warnings.add("the script contains " + found.group(1)
-                        + ", but Slurm's variables will still name the old node"));
-        return warnings;
+                .limit(1)
+                .map(found -> "the script contains " + found.group(1)
+                        + ", but Slurm's variables will still name the old node")
+                .toList();
     }
 
     static boolean containsSrun(String script) {

@@ -276,7 +276,8 @@ class RollbackTest {
             assertEquals(
                     List.of(3_000_003L, 4_000_000L),
                     RemovedFiles.withAnnexes(program.agent, program.store + "/undo/1.removed").stream()
-                            .limit(1).flatMap(annex -> program.agent.list(annex).stream())
+                            .limit(1)
+                            .flatMap(annex -> program.agent.list(annex).stream())
                             .map(path -> Path.of(path).toFile().length())
                             .sorted()
                             .toList());
