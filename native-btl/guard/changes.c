@@ -12,6 +12,7 @@
 
 #include "hard_links.h"
 #include "holders.h"
+#include "identity.h"
 #include "new_names.h"
 #include "running_calls.h"
 #include "support.h"
@@ -34,7 +35,7 @@ bool changes_check(void)
 	running_calls_update();
 	if (!undo_log_is_whole())
 		return false;
-	new_names_find_files();
+	identify_new_files();
 	is_undecided = writers_check(keeper);
 	return new_names_settle() || is_undecided;
 }
@@ -67,7 +68,7 @@ static bool is_disposable(const struct file *file)
 /* Only the server knows what other nodes have done to a file that the job has not open. */
 static struct file *note_use(struct target *target, unsigned use)
 {
-	struct file *file = known_file_of(target);
+	struct file *file = identify(target);
 
 	if (S_ISREG(file->mode) && (file->facts & FILE_OPEN) == 0)
 		target_refresh(target);
@@ -127,8 +128,8 @@ static void before_nameless_content(const struct target *target, bool overwrites
 {
 	const struct file *file;
 
-	new_names_find_files();
-	file = known_file_of(target);
+	identify_new_files();
+	file = identify(target);
 	if (file->watch != NULL)
 		writers_note_call(file->watch);
 	if ((file->facts & FILE_NEW) == 0 && (!file->is_saved || target->status.st_nlink > 1 || overwrites))
@@ -145,7 +146,7 @@ void before_content(struct target *target, int64_t from, int64_t to, unsigned us
 	if (target->state == TARGET_NAMELESS)
 		return before_nameless_content(target, from < to);
 	/* A call for which the user lacks the right changes nothing. */
-	if (target->status.st_uid != geteuid() && access(target->path, W_OK) != 0 && !known_file_of(target)->has_status)
+	if (target->status.st_uid != geteuid() && access(target->path, W_OK) != 0 && !identify(target)->has_status)
 		return;
 	file = note_use(target, use);
 	if ((file->facts & FILE_NEW) != 0 && !S_ISDIR(mode))
@@ -290,7 +291,7 @@ static void record_rename(struct target *from, const struct target *to)
 	struct file *file;
 
 	if (S_ISDIR(from->status.st_mode))
-		new_names_find_files(); /* while their paths are valid */
+		identify_new_files(); /* while their paths are valid */
 	file = note_use(from, 0);
 	writers_note_path(file, to->path);
 	/* An old file gets no further link, because gzip and xz refuse a file with two. */

@@ -46,7 +46,7 @@ void known_files_clear(void);
 /* Returns the entry of an inode number, which may be that of an earlier file; or NULL. */
 struct file *known_file_at(dev_t device, ino_t inode);
 
-/* Returns the entry of a file that exists, and creates it if necessary. */
-struct file *known_file_of(const struct target *target);
+/* Creates the entry of a file. It replaces that of an earlier file with the same inode number. */
+struct file *known_file_add(const struct target *target, uint64_t generation);
 
 #endif

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "known_files.h"
 #include "running_calls.h"
 #include "support.h"
 #include "undo_log.h"
@@ -138,7 +137,7 @@ void new_names_need_records(void)
 	record_round++;
 }
 
-void new_names_find_files(void)
+void new_names_find_files(void (*visit)(const struct target *file))
 {
 	static struct target target;
 
@@ -149,7 +148,7 @@ void new_names_find_files(void)
 		if (target.state == TARGET_IGNORED || find(&target) != name)
 			continue;
 		if (target.state == TARGET_PRESENT)
-			known_file_of(&target);
+			visit(&target);
 		if (name->calls == 0)
 			name->expected = 0;
 	}

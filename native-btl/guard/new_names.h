@@ -26,8 +26,8 @@ bool new_name_take(const struct target *name, unsigned *use);
 /* Makes the next creation of each name need a record, because a rollback must undo it before the latest record. */
 void new_names_need_records(void);
 
-/* Looks up the expected files. */
-void new_names_find_files(void);
+/* Visits the files that exist under the expected names. */
+void new_names_find_files(void (*visit)(const struct target *file));
 
 /* Settles the names whose calls have returned. The log must have their files. Returns whether calls still run. */
 bool new_names_settle(void);
