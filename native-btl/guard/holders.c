@@ -53,7 +53,7 @@ bool holders_scan(pid_t keeper, void (*visit)(struct file *file, const struct ho
 	visitor = visit;
 	is_complete = true;
 	process_for_descendants(keeper, scan_process);
-	return is_complete;
+	return is_complete && process_has_memory(keeper);
 }
 
 void holders_add(struct holders *holders, const struct holder *holder)

@@ -35,7 +35,7 @@ struct mapping {
 
 struct file;
 
-/* Visits the job's descriptors of the known files. Returns false if a process hides its descriptors. */
+/* Visits the job's descriptors of the known files. Returns false if a process is hidden, or the job is being killed. */
 bool holders_scan(pid_t keeper, void (*visit)(struct file *file, const struct holder *holder));
 
 void holders_add(struct holders *holders, const struct holder *holder);
