@@ -23,11 +23,6 @@ enum { BLOCK_BYTES = 64 << 10 };
 static pid_t keeper;
 static int64_t copy_limit, copied;
 
-static int compare_numbers(const void *first, const void *second)
-{
-	return ORDER(first, second);
-}
-
 bool changes_check(void)
 {
 	bool is_undecided;

@@ -13,6 +13,12 @@
 /* Compares two numbers for tsearch(3). */
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
 
+/* Orders a tree whose keys are numbers that were cast to pointers. */
+static inline int compare_numbers(const void *first, const void *second)
+{
+	return ORDER(first, second);
+}
+
 /* Ends the guard if an allocation has failed. The runtime then starts a new guard. */
 static inline void *require(void *memory)
 {

@@ -53,17 +53,12 @@ static void *leaving;
 static void *traced;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
-static int compare(const void *first, const void *second)
-{
-	return ORDER(first, second);
-}
-
 static bool is_traced(pid_t tid)
 {
 	bool is_found;
 
 	pthread_mutex_lock(&lock);
-	is_found = tfind((void *)(intptr_t)tid, &traced, compare) != NULL;
+	is_found = tfind((void *)(intptr_t)tid, &traced, compare_numbers) != NULL;
 	pthread_mutex_unlock(&lock);
 	return is_found;
 }
@@ -72,9 +67,9 @@ static void set_traced(pid_t tid, bool is_now)
 {
 	pthread_mutex_lock(&lock);
 	if (is_now)
-		tsearch((void *)(intptr_t)tid, &traced, compare);
+		tsearch((void *)(intptr_t)tid, &traced, compare_numbers);
 	else
-		tdelete((void *)(intptr_t)tid, &traced, compare);
+		tdelete((void *)(intptr_t)tid, &traced, compare_numbers);
 	pthread_mutex_unlock(&lock);
 }
 
@@ -165,7 +160,7 @@ static void restart_call(pid_t tid, int signal, bool is_of_tracing)
 
 static bool take_leaving(pid_t tid)
 {
-	return tdelete((void *)(intptr_t)tid, &leaving, compare) != NULL;
+	return tdelete((void *)(intptr_t)tid, &leaving, compare_numbers) != NULL;
 }
 
 static void handle_stop(pid_t tid, int status)
@@ -182,7 +177,7 @@ static void handle_stop(pid_t tid, int status)
 		/* The thread's next call must find it released, and a tracer of the job must not come too early. */
 		pthread_mutex_lock(&lock);
 		ptrace(PTRACE_DETACH, tid, 0, signal);
-		tdelete((void *)(intptr_t)tid, &traced, compare);
+		tdelete((void *)(intptr_t)tid, &traced, compare_numbers);
 		pthread_mutex_unlock(&lock);
 	} else {
 		set_traced(tid, true);
@@ -226,7 +221,7 @@ static void interrupt(pid_t tid)
 static void release(pid_t tid)
 {
 	if (ptrace(PTRACE_INTERRUPT, tid, 0, 0) == 0)
-		require(tsearch((void *)(intptr_t)tid, &leaving, compare));
+		require(tsearch((void *)(intptr_t)tid, &leaving, compare_numbers));
 	else
 		set_traced(tid, false);
 }

@@ -478,9 +478,10 @@ public final class Nr {
     /** unlinkat(2). */
     public static final int UNLINKAT = 263;
 
-    /** ftruncate(2). */
+    /** truncate(2). */
     public static final int TRUNCATE = 76;
 
+    /** ftruncate(2). */
     public static final int FTRUNCATE = 77;
 
     /** fchown(2). */

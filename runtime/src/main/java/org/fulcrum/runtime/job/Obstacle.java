@@ -35,6 +35,11 @@ public enum Obstacle {
         return "job-" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** Returns whether a reason is of this kind. */
+    public boolean causes(Reason reason) {
+        return reason.code().equals(code());
+    }
+
     /** Returns a reason that prevents the move. */
     public Reason blocker(String text) {
         return Reason.blocker(code(), text);

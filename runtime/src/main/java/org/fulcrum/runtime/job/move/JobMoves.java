@@ -49,10 +49,9 @@ public interface JobMoves extends JobTransport {
                     .map(finding -> isOfBalance() && Jobs.warnsOfDifference(finding)
                             ? Reason.blocker(finding.code(), "only a person may accept this: " + finding.text())
                             : finding)
-                    .map(finding ->
-                            forbidden.stream().anyMatch(kind -> kind.code().equals(finding.code()))
-                                    ? Reason.blocker(finding.code(), finding.text())
-                                    : finding)
+                    .map(finding -> forbidden.stream().anyMatch(kind -> kind.causes(finding))
+                            ? Reason.blocker(finding.code(), finding.text())
+                            : finding)
                     .filter(finding -> finding.severity() == Reason.Severity.BLOCKER)
                     .toList();
         }

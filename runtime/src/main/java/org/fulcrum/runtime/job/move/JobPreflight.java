@@ -113,7 +113,7 @@ public final class JobPreflight implements AutoCloseable {
     }
 
     static boolean isBusy(Reason reason) {
-        return reason.code().equals(Obstacle.BUSY.code());
+        return Obstacle.BUSY.causes(reason);
     }
 
     /**

@@ -115,7 +115,7 @@ public final class JobResume {
     /** The user must learn of a rollback even if the job then stays stored. */
     private Reason withRestart(Reason failure) {
         String restart = warnings.stream()
-                .filter(warning -> warning.code().equals(Obstacle.RESTART.code()))
+                .filter(Obstacle.RESTART::causes)
                 .map(Reason::text)
                 .collect(Collectors.joining("; "));
         return restart.isEmpty()

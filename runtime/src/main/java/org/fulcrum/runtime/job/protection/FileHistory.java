@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.job.protection.Observation.Fact;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 
-/** What has happened to one file since the checkpoint, whatever its names were. */
+/** The changes of one file since the checkpoint, whatever its names were. */
 final class FileHistory {
     private static final int MAX_OTHER_WRITES = 16;
 

@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IALLUGO;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
+import static org.fulcrum.runtime.abi.StatLayout.S_ISGID;
 
 import java.io.IOException;
 import java.util.HashSet;
@@ -21,8 +22,6 @@ import org.fulcrum.runtime.linux.sys.Kernel;
 final class NameRollback {
     /** Marks a directory that an attempt has created, until the progress has its inode. */
     private static final int UNFINISHED_MODE = 01700;
-
-    private static final int S_ISGID = 02000;
 
     private final UserAgent agent;
     private final RollbackFiles files;

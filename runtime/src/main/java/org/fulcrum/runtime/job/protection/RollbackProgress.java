@@ -39,8 +39,7 @@ final class RollbackProgress implements AutoCloseable {
     /** The part of {@link #changed} that the latest file names. */
     private final Set<Long> changedLately = new HashSet<>();
 
-    private final boolean isFirstAttempt;
-    private boolean hasAttempt;
+    private boolean hasEarlierAttempt;
     private boolean isUnderWay;
 
     private record Replacement(long recorded, long present) {}
@@ -54,7 +53,6 @@ final class RollbackProgress implements AutoCloseable {
             last = load(firstPath) + 1;
             changedLately.clear();
         }
-        isFirstAttempt = !hasAttempt;
         file = new EntryFile(agent, pathOf(firstPath, last));
         fd = file.open(O_WRONLY | O_CREAT | O_APPEND);
         // A node that takes the lease after the next check will find this line.
@@ -78,7 +76,7 @@ final class RollbackProgress implements AutoCloseable {
             earlier.read('\n', MAX_BYTES, text -> {
                 Matcher line = LINE.matcher(text);
                 if (line.matches()) {
-                    hasAttempt = true;
+                    hasEarlierAttempt = true;
                     add(line.group(1), Long.parseLong(line.group(2)), Long.parseLong(line.group(3)));
                     earlier.requireValid(
                             positionsByLog.size() + replacements.size() + serialsByKey.size() + approved.size()
@@ -114,7 +112,7 @@ final class RollbackProgress implements AutoCloseable {
     }
 
     boolean isFirstAttempt() {
-        return isFirstAttempt;
+        return !hasEarlierAttempt;
     }
 
     /** Returns whether an attempt has changed a name. */

@@ -171,7 +171,7 @@ final class JobDrain {
 
     /** A stream that still needs this node is a need and no warning, and {@code --nohup} frees streams on purpose. */
     private void storeWarning(Job job, Reason warning) {
-        if (!warning.code().equals(Obstacle.STREAM.code())) {
+        if (!Obstacle.STREAM.causes(warning)) {
             warnings.add(
                     warnings.size() < MAX_WARNINGS
                             ? "job " + job.shownId() + ": " + warning.text()

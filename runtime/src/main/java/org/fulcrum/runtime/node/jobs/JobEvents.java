@@ -120,7 +120,7 @@ public final class JobEvents {
                 askedBy.isEmpty() ? node : askedBy,
                 askedBy.isEmpty(),
                 result.warnings().stream()
-                        .filter(warning -> warning.code().equals(Obstacle.RESTART.code()))
+                        .filter(Obstacle.RESTART::causes)
                         .findFirst()
                         .map(restart -> ClusterEvent.RESTART + restart.text())
                         .orElse(askedBy.isEmpty() ? "has waited for room" : ""),

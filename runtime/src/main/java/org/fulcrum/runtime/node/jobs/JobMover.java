@@ -199,7 +199,7 @@ record JobMover(
      */
     static boolean lacksRoom(List<Reason> reasons) {
         return dependOnTarget(reasons.stream()
-                .filter(reason -> !reason.equals(NO_NODE) && !reason.code().equals(Obstacle.SLURM.code()))
+                .filter(reason -> !reason.equals(NO_NODE) && !Obstacle.SLURM.causes(reason))
                 .toList());
     }
 

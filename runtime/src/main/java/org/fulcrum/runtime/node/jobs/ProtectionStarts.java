@@ -143,7 +143,7 @@ public final class ProtectionStarts {
     }
 
     private static boolean isOneOf(Set<Obstacle> kinds, Reason reason) {
-        return kinds.stream().anyMatch(kind -> kind.code().equals(reason.code()));
+        return kinds.stream().anyMatch(kind -> kind.causes(reason));
     }
 
     private MoveResult moveBelowKeeper(Job job, Protection wanted, JobMoves.Options options) {

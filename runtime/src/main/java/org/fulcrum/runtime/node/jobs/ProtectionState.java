@@ -21,7 +21,7 @@ record ProtectionState(Optional<JobCheckpoints.Status> status, String failure) {
             case MoveResult.RolledBack back -> back.reason();
             default -> Obstacle.UNPROTECTED.blocker(failure.describe());
         };
-        return reason.code().equals(Obstacle.STREAM.code())
+        return Obstacle.STREAM.causes(reason)
                 ? "it uses a terminal, pipe or local file of its caller; redirect its streams to /dev/null and to shared files"
                 : reason.text();
     }

@@ -157,7 +157,7 @@ final class Arrivals {
     }
 
     private static boolean isFinal(Reason failure, long startNanos) {
-        return failure.code().equals(Obstacle.CHANGED_FILE.code()) || System.nanoTime() - startNanos > TIMEOUT_NANOS;
+        return Obstacle.CHANGED_FILE.causes(failure) || System.nanoTime() - startNanos > TIMEOUT_NANOS;
     }
 
     private Object lockOf(String slurmId) {
@@ -266,7 +266,7 @@ final class Arrivals {
     /** The job stays stored. It waits for a person if the cause lies in the job, and else for another node. */
     private void giveUp(SlurmJob job, String jobId, Reason cause) throws IOException {
         boolean needsPerson = Stream.of(Obstacle.CHANGED_FILE, Obstacle.STORAGE, Obstacle.RESTART)
-                .anyMatch(kind -> kind.code().equals(cause.code()));
+                .anyMatch(kind -> kind.causes(cause));
         LOG.warn(
                 LogEvent.SLURM_FAILED,
                 "job {} cannot resume on this node, and {}: {}",

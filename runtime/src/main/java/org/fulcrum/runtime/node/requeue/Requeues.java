@@ -361,8 +361,7 @@ final class Requeues implements JobTransport {
     @Override
     public void seekRoom(Job job, MoveResult failure, boolean isTemporary) {
         rooms.giveUp(job, isTemporary ? ROOM_TIMEOUT : Duration.ZERO);
-        if (failure instanceof MoveResult.Refused(List<Reason> reasons)
-                && reasons.getFirst().code().equals(Obstacle.SLURM.code())) {
+        if (failure instanceof MoveResult.Refused(List<Reason> reasons) && Obstacle.SLURM.causes(reasons.getFirst())) {
             try {
                 requireAnotherTry(job);
                 RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
