@@ -123,7 +123,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
         JobMover mover = new JobMover(
                 registry,
                 parts.moves,
-                slurm::transportOf,
+                job -> protectionStarts.unguarded().transportOf(job, slurm.transportOf(job)),
                 new JobTargets(this::candidates, parts.reboots::awaitsReboot),
                 new JobMoveTimes(() -> site.nodes().stream().flatMap(row -> row.report().activities().stream())),
                 events::moveEnded);

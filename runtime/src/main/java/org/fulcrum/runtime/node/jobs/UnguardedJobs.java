@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Protection;
+import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.RecordFiles;
 import org.slf4j.Logger;
@@ -43,6 +44,11 @@ public final class UnguardedJobs {
 
     Optional<Request> of(Job job) {
         return Optional.ofNullable(byJob.get(job.id())).filter(_ -> !job.isProtected());
+    }
+
+    /** Adds a warning to the moves of a job that may still get its protection on this node. */
+    JobTransport transportOf(Job job, JobTransport usual) {
+        return of(job).filter(Request::isRepeated).isPresent() ? new UnguardedTransport(usual) : usual;
     }
 
     synchronized void put(Request request) {
