@@ -43,10 +43,10 @@ static size_t read_unchecked(uint64_t address, void *to, size_t bytes, int *erro
 
 	*error = got < 0 ? errno : 0;
 	if (*error == EPERM) {
-		tracer_use_rights(true);
+		process_use_rights(true);
 		got = process_vm_readv((pid_t)call->pid, &local, 1, parts, 2, 0);
 		*error = got < 0 ? errno : 0;
-		tracer_use_rights(false);
+		process_use_rights(false);
 	}
 	return got < 0 ? 0 : (size_t)got;
 }

@@ -244,7 +244,7 @@ void guard_run(char *words, long count)
 	sources[3].fd = stop_signals = signalfd(-1, &stop, SFD_CLOEXEC);
 	prctl(PR_SET_NAME, "fulcrum-guard");
 	umask(0);
-	tracer_use_rights(false);
+	process_use_rights(false);
 	ioctl(GUARD_LISTENER, SET_FLAGS, SYNC_WAKE_UP);
 	state = mmap(NULL, sizeof(*state), PROT_READ | PROT_WRITE, MAP_SHARED, GUARD_STATE, 0);
 	if (state == MAP_FAILED || count < FIXED_WORDS)

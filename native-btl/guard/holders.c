@@ -5,12 +5,16 @@
 #include <linux/kcmp.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "known_files.h"
 #include "processes.h"
+#include "support.h"
+
+enum { KCMP_LESS = 1 };
 
 static void (*visitor)(struct file *file, const struct holder *holder);
 static const struct file *wanted;
@@ -56,25 +60,53 @@ bool holders_scan(pid_t keeper, void (*visit)(struct file *file, const struct ho
 	return is_complete && process_has_memory(keeper);
 }
 
+/* Returns the index at which a new description belongs. Returns -1 if it is known, or cannot be compared. */
+static int place_of(struct holders *holders, const struct holder *holder)
+{
+	int low = 0, high = holders->descriptions;
+
+	while (low < high) {
+		int middle = (low + high) / 2;
+		const struct holder *known = &holders->firsts[middle];
+		long order = syscall(SYS_kcmp, known->pid, holder->pid, KCMP_FILE, known->fd, holder->fd);
+
+		holders->is_incomplete |= order < 0;
+		if (order <= 0)
+			return -1;
+		if (order == KCMP_LESS)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
 void holders_add(struct holders *holders, const struct holder *holder)
 {
-	holders->is_incomplete |= holders->processes == MAX_HOLDERS || holders->descriptions == MAX_HOLDERS;
-	if (holders->is_incomplete)
-		return;
-	if (holders->processes == 0 || holders->pids[holders->processes - 1] != holder->pid)
-		holders->pids[holders->processes++] = holder->pid;
-	for (const struct holder *first = holders->firsts; first < holders->firsts + holders->descriptions; first++) {
-		long order = syscall(SYS_kcmp, first->pid, holder->pid, KCMP_FILE, first->fd, holder->fd);
+	int place = place_of(holders, holder);
 
-		holders->is_incomplete = order < 0;
-		if (order <= 0)
-			return;
+	if (holders->processes == 0 || holders->pids[holders->processes - 1] != holder->pid) {
+		holders->pids = require(reallocarray(holders->pids, (size_t)holders->processes + 1, sizeof(pid_t)));
+		holders->pids[holders->processes++] = holder->pid;
 	}
-	holders->firsts[holders->descriptions++] = *holder;
+	if (place < 0)
+		return;
+	holders->firsts = require(reallocarray(holders->firsts, (size_t)holders->descriptions + 1, sizeof(*holder)));
+	memmove(holders->firsts + place + 1, holders->firsts + place, (size_t)(holders->descriptions++ - place) * sizeof(*holder));
+	holders->firsts[place] = *holder;
 	holders->has_overwriter |= (holder->flags & O_APPEND) == 0;
 	holders->offset_sum += (unsigned long long)holder->offset;
 	if (holder->offset > holders->max_offset)
 		holders->max_offset = holder->offset;
+}
+
+void holders_free(struct holders *holders)
+{
+	if (holders != NULL) {
+		free(holders->firsts);
+		free(holders->pids);
+	}
+	free(holders);
 }
 
 void holders_scan_mappings(pid_t pid, void (*visit)(const struct mapping *mapping))

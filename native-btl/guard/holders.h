@@ -5,8 +5,6 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-enum { MAX_HOLDERS = 16 };
-
 /* A descriptor that is open for writing. */
 struct holder {
 	pid_t pid;
@@ -20,8 +18,8 @@ struct holders {
 	bool is_incomplete, has_overwriter; /* an overwriter lacks O_APPEND */
 	unsigned long long offset_sum;
 	off_t max_offset;
-	struct holder firsts[MAX_HOLDERS];
-	pid_t pids[MAX_HOLDERS];
+	struct holder *firsts; /* one descriptor per description, in the order of kcmp(2) */
+	pid_t *pids;
 };
 
 /* A shared mapping of a file that was open for writing. */
@@ -39,6 +37,9 @@ struct file;
 bool holders_scan(pid_t keeper, void (*visit)(struct file *file, const struct holder *holder));
 
 void holders_add(struct holders *holders, const struct holder *holder);
+
+/* Accepts NULL. */
+void holders_free(struct holders *holders);
 
 void holders_scan_mappings(pid_t pid, void (*visit)(const struct mapping *mapping));
 

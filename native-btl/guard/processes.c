@@ -5,39 +5,93 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <glob.h>
+#include <linux/capability.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <sysexits.h>
 #include <unistd.h>
+
+#include "support.h"
+
+static _Thread_local bool uses_rights;
+
+void process_use_rights(bool uses)
+{
+	struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+	struct __user_cap_data_struct sets[2] = {{uses ? 1U << CAP_SYS_PTRACE : 0, 1U << CAP_SYS_PTRACE, 0}};
+
+	/* The capabilities are a part of root's own rights. Without them, the files of its processes are hidden. */
+	if (geteuid() != 0 && syscall(SYS_capset, &header, sets) != 0)
+		_exit(EX_NOPERM);
+	uses_rights = uses;
+}
+
+/* The mount option hidepid hides each process that the user may not trace, such as the keeper. */
+static int open_file(pid_t pid, const char *file)
+{
+	char path[64];
+	int fd;
+
+	snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, file);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0 && (errno == ENOENT || errno == EPERM) && !uses_rights) {
+		process_use_rights(true);
+		fd = open(path, O_RDONLY | O_CLOEXEC);
+		process_use_rights(false);
+	}
+	return fd;
+}
+
+static FILE *open_text(pid_t pid, const char *file)
+{
+	int fd = open_file(pid, file);
+
+	return fd < 0 ? NULL : require(fdopen(fd, "r"));
+}
+
+static DIR *open_listing(pid_t pid, const char *directory)
+{
+	int fd = open_file(pid, directory);
+	DIR *listing = fd < 0 ? NULL : fdopendir(fd);
+
+	if (fd >= 0 && listing == NULL)
+		close(fd);
+	return listing;
+}
+
+/* Returns -1 at the end, and then closes the listing. */
+static int next_number(DIR *listing)
+{
+	for (struct dirent *entry; (entry = readdir(listing)) != NULL;)
+		if (isdigit(*entry->d_name))
+			return atoi(entry->d_name);
+	closedir(listing);
+	return -1;
+}
 
 bool process_for_each(pid_t pid, const char *directory, void (*visit)(pid_t pid, int number))
 {
-	char path[64];
-	DIR *listing;
+	DIR *listing = open_listing(pid, directory);
 
-	snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, directory);
-	listing = opendir(path);
 	if (listing == NULL)
 		return errno == ENOENT || !process_has_memory(pid);
-	for (struct dirent *entry; (entry = readdir(listing)) != NULL;)
-		if (isdigit(*entry->d_name))
-			visit(pid, atoi(entry->d_name));
-	closedir(listing);
+	for (int number; (number = next_number(listing)) >= 0;)
+		visit(pid, number);
 	return true;
 }
 
 void process_for_descendants(pid_t pid, void (*visit)(pid_t pid))
 {
-	char pattern[64];
-	glob_t lists;
+	DIR *threads = open_listing(pid, "task");
+	char file[32];
 
-	snprintf(pattern, sizeof(pattern), "/proc/%d/task/*/children", (int)pid);
-	if (glob(pattern, GLOB_NOSORT, NULL, &lists) != 0)
-		return;
-	for (size_t i = 0; i < lists.gl_pathc; i++) {
-		FILE *children = fopen(lists.gl_pathv[i], "re");
+	for (int tid; threads != NULL && (tid = next_number(threads)) >= 0;) {
+		FILE *children;
 
+		snprintf(file, sizeof(file), "task/%d/children", tid);
+		children = open_text(pid, file);
 		for (int child; children != NULL && fscanf(children, "%d", &child) == 1;) {
 			visit(child);
 			process_for_descendants(child, visit);
@@ -45,18 +99,15 @@ void process_for_descendants(pid_t pid, void (*visit)(pid_t pid))
 		if (children != NULL)
 			fclose(children);
 	}
-	globfree(&lists);
 }
 
 long long process_number(pid_t pid, const char *file, const char *key, int base)
 {
-	char path[64], *line = NULL;
+	FILE *text = open_text(pid, file);
 	long long number = -1;
 	size_t size_bytes = 0;
-	FILE *text;
+	char *line = NULL;
 
-	snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, file);
-	text = fopen(path, "re");
 	if (text == NULL)
 		return -1;
 	while (number == -1 && getline(&line, &size_bytes, text) > 0)
@@ -69,12 +120,9 @@ long long process_number(pid_t pid, const char *file, const char *key, int base)
 
 bool process_read(pid_t pid, const char *file, char *text, size_t size_bytes)
 {
-	char path[64];
+	int fd = open_file(pid, file);
 	ssize_t length;
-	int fd;
 
-	snprintf(path, sizeof(path), "/proc/%d/%s", (int)pid, file);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return false;
 	length = read(fd, text, size_bytes - 1);
@@ -107,6 +155,14 @@ pid_t thread_inner_id(pid_t tid)
 bool process_is_keeper(pid_t pid)
 {
 	return process_number(pid, "status", "Name:\tfulcrum-keeper", 10) == 0;
+}
+
+bool process_is_invisible(pid_t pid)
+{
+	char path[64];
+
+	snprintf(path, sizeof(path), "/proc/%d/status", (int)pid);
+	return access(path, F_OK) != 0;
 }
 
 bool process_has_memory(pid_t pid)

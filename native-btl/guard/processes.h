@@ -5,6 +5,9 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+/* Makes CAP_SYS_PTRACE effective for the calling thread, or ends that. */
+void process_use_rights(bool uses);
+
 /* Visits each number in a directory of a process, such as "task" or "fd". Returns false if it may not be read. */
 bool process_for_each(pid_t pid, const char *directory, void (*visit)(pid_t pid, int number));
 
@@ -25,6 +28,9 @@ pid_t thread_inner_id(pid_t tid);
 
 /* Returns whether a process is the keeper, or its copy that is the parent of the first process. */
 bool process_is_keeper(pid_t pid);
+
+/* Returns whether a process is missing in /proc for its user. With hidepid, that does not mean that it has ended. */
+bool process_is_invisible(pid_t pid);
 
 /* Returns false for a process that has ended, or is ending. */
 bool process_has_memory(pid_t pid);

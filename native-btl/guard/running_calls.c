@@ -7,7 +7,6 @@
 
 #include "processes.h"
 #include "support.h"
-#include "tracer.h"
 
 /* The kernel estimates the time in user mode, so one tick proves nothing. */
 enum { ANY_WRITE = -2, USER_TIME_FIELD = 14, PROVING_TICKS = 3, BUCKETS = 256 };
@@ -102,10 +101,10 @@ static bool has_left_call(struct call *call)
 void running_calls_update(void)
 {
 	waiting_tid = 0;
-	tracer_use_rights(true);
+	process_use_rights(true);
 	for (int i = 0; i < BUCKETS; i++)
 		remove_if(&calls[i], has_left_call);
-	tracer_use_rights(false);
+	process_use_rights(false);
 }
 
 static bool is_any(struct call *call)

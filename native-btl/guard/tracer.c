@@ -2,7 +2,6 @@
 #include "tracer.h"
 
 #include <fcntl.h>
-#include <linux/capability.h>
 #include <poll.h>
 #include <pthread.h>
 #include <search.h>
@@ -21,6 +20,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "call_frames.h"
 #include "filter.h"
 #include "processes.h"
 #include "support.h"
@@ -30,7 +30,7 @@ enum { ERESTARTSYS = 512, TIMEOUT_SECONDS = 5, SAMPLE_MILLIS = 250, SLEEP_PER_SA
 
 /* The requests. A thread's id means its process, and with the bit RELEASE only that thread. */
 enum { PAUSE = -1, RESUME = -2, RELEASE = 1 << 30 };
-enum { OPTIONS = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC };
+enum { OPTIONS = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD };
 
 #define BIT(signal) (1ULL << ((signal) - 1))
 
@@ -71,16 +71,6 @@ static void set_traced(pid_t tid, bool is_now)
 	else
 		tdelete((void *)(intptr_t)tid, &traced, compare_numbers);
 	pthread_mutex_unlock(&lock);
-}
-
-void tracer_use_rights(bool uses)
-{
-	struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
-	struct __user_cap_data_struct sets[2] = {{uses ? 1U << CAP_SYS_PTRACE : 0, 1U << CAP_SYS_PTRACE, 0}};
-
-	/* The capabilities are a part of root's own rights. Without them, the files of its processes are hidden. */
-	if (geteuid() != 0 && syscall(SYS_capset, &header, sets) != 0)
-		_exit(EX_NOPERM);
 }
 
 static int newly_traced;
@@ -144,18 +134,18 @@ static bool has_waited_for_guard(pid_t tid, const struct user_regs_struct *r)
 	}
 }
 
-/* `is_of_tracing` is false for a stop that would also happen without a tracer. */
-static void restart_call(pid_t tid, int signal, bool is_of_tracing)
+/* `is_of_tracing` is false for a stop that would also happen without a tracer. Returns true if the thread runs again. */
+static bool restart_call(pid_t tid, int signal, bool is_of_tracing)
 {
 	struct user_regs_struct registers;
 
 	if (ptrace(PTRACE_GETREGS, tid, 0, &registers) != 0)
-		return;
-	if ((long)registers.rax == -ERESTARTSYS && has_waited_for_guard(tid, &registers))
-		registers.rax = (unsigned long long)-ERESTARTNOINTR;
-	else if (!is_of_tracing || !waits_continue(tid, signal, &registers))
-		return;
+		return false;
+	if ((long)registers.rax != -ERESTARTSYS || !has_waited_for_guard(tid, &registers))
+		return is_of_tracing && waits_continue(tid, signal, &registers);
+	registers.rax = (unsigned long long)-ERESTARTNOINTR;
 	ptrace(PTRACE_SETREGS, tid, 0, &registers);
+	return false;
 }
 
 static bool take_leaving(pid_t tid)
@@ -165,11 +155,13 @@ static bool take_leaving(pid_t tid)
 
 static void handle_stop(pid_t tid, int status)
 {
-	int event = status >> 16, signal = event == 0 ? WSTOPSIG(status) : 0;
+	bool is_call_stop = WSTOPSIG(status) == (SIGTRAP | 0x80); /* the mapping of the finish code has failed */
+	int event = status >> 16, signal = event == 0 && !is_call_stop ? WSTOPSIG(status) : 0;
 	bool is_group_stop = event == PTRACE_EVENT_STOP && WSTOPSIG(status) != SIGTRAP;
 	unsigned long other = 0;
 
-	restart_call(tid, signal, !is_group_stop);
+	if (!is_call_stop && restart_call(tid, signal, !is_group_stop))
+		return;
 	if (event != 0 && event != PTRACE_EVENT_STOP && ptrace(PTRACE_GETEVENTMSG, tid, 0, &other) == 0 && event == PTRACE_EVENT_EXEC)
 		set_traced((pid_t)other, false);
 	/* A new program has no handlers. */
@@ -191,13 +183,16 @@ static bool handle_events(void)
 	pid_t tid;
 	int status;
 
-	while ((tid = waitpid(-1, &status, __WALL | WNOHANG)) > 0)
+	while ((tid = waitpid(-1, &status, __WALL | WNOHANG)) > 0) {
+		if (call_frames_handle(tid, status))
+			continue;
 		if (WIFSTOPPED(status)) {
 			handle_stop(tid, status);
 		} else {
 			take_leaving(tid);
 			set_traced(tid, false);
 		}
+	}
 	return tid == 0;
 }
 
@@ -262,7 +257,7 @@ static void *run(void *unused)
 	sigset_t children;
 
 	tracer_tid = gettid();
-	tracer_use_rights(true);
+	process_use_rights(true);
 	sigemptyset(&children);
 	sigaddset(&children, SIGCHLD);
 	sources[2].fd = signalfd(-1, &children, SFD_NONBLOCK | SFD_CLOEXEC);

@@ -16,9 +16,6 @@ enum { ERESTARTNOINTR = 513 };
 /* Starts the thread. It traces nothing before tracer_resume. */
 void tracer_start(pid_t keeper);
 
-/* Makes CAP_SYS_PTRACE effective for the calling thread, or ends that. */
-void tracer_use_rights(bool uses);
-
 /* Returns when the process of a thread is traced, if a handler for this signal needs that. */
 void tracer_note_handler(pid_t tid, int signal);
 

@@ -2,18 +2,22 @@
 #include "waits.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ptrace.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
+#include "call_frames.h"
 #include "processes.h"
 #include "support.h"
 
 /* ERESTARTNOHAND repeats the call, unless a handler runs first. */
-enum { ERESTARTNOHAND = 514, NR_EPOLL_PWAIT2 = 441, RED_ZONE_BYTES = 128, SAMPLES = 4096 };
+enum { ERESTARTNOHAND = 514, NR_EPOLL_PWAIT2 = 441, RED_ZONE_BYTES = 128, SAMPLES = 4096, CODE_SEGMENT_64 = 0x33 };
 
 /* The sleeps of threads, by their ids modulo the size. The count of switches identifies a sleep. */
 static struct sleep {
@@ -62,7 +66,7 @@ static bool is_ignored(pid_t tid, int signal)
 	return is_by_default ? !has_bit(tid, "SigCgt:", signal) : has_bit(tid, "SigIgn:", signal);
 }
 
-/* Other code may expect that the register of an argument keeps its value. */
+/* Only other code may expect that the register of an argument keeps its value. */
 static bool is_in_c_library(pid_t tid, unsigned long long address)
 {
 	unsigned long long start, end = 0;
@@ -86,8 +90,6 @@ static bool shorten_millis(pid_t tid, struct user_regs_struct *r)
 {
 	if ((int)r->r10 < 0)
 		return true;
-	if (!is_in_c_library(tid, r->rip))
-		return false;
 	r->r10 = (unsigned long long)(take_rest(tid, (int)r->r10 * MILLI_NANOS) / MILLI_NANOS);
 	return true;
 }
@@ -101,7 +103,7 @@ static bool shorten_timespec(pid_t tid, const struct user_regs_struct *r, unsign
 
 	if (*argument == 0)
 		return true;
-	if (!is_in_c_library(tid, r->rip) || process_vm_readv(tid, &local, 1, &remote, 1, 0) != sizeof(timeout))
+	if (process_vm_readv(tid, &local, 1, &remote, 1, 0) != sizeof(timeout))
 		return false;
 	if (timeout.tv_sec > INT32_MAX)
 		return true;
@@ -144,10 +146,44 @@ static bool prepare_repeat(pid_t tid, struct user_regs_struct *r)
 	}
 }
 
-bool waits_continue(pid_t tid, int signal, struct user_regs_struct *registers)
+/* Only a fatal signal interrupts a write to a regular file. */
+static bool waits_for_room(pid_t tid, int fd)
 {
-	if ((long)registers->rax != -EINTR || (signal != 0 && !is_ignored(tid, signal)) || !prepare_repeat(tid, registers))
+	char link[64], info[32];
+	struct statx status;
+
+	snprintf(link, sizeof(link), "/proc/%d/fd/%d", (int)tid, fd);
+	snprintf(info, sizeof(info), "fdinfo/%d", fd);
+	return statx(AT_FDCWD, link, AT_STATX_DONT_SYNC, STATX_TYPE, &status) == 0 && !S_ISREG(status.stx_mode) &&
+	       (process_number(tid, info, "flags:", 8) & O_NONBLOCK) == 0;
+}
+
+/* rcx has the return address of the call. If the kernel is about to repeat the call, rip is lower, and rax has its number. */
+static bool is_short_write(const struct user_regs_struct *r)
+{
+	return (r->orig_rax == SYS_write || r->orig_rax == SYS_sendto) && r->rip == r->rcx && (long)r->rax > 0 && r->rax < r->rdx;
+}
+
+static bool prepare_rest(pid_t tid, struct user_regs_struct *r)
+{
+	r->rsi += r->rax;
+	r->rdx -= r->rax;
+	return waits_for_room(tid, (int)r->rdi);
+}
+
+bool waits_continue(pid_t tid, int signal, const struct user_regs_struct *stopped)
+{
+	struct user_regs_struct next = *stopped;
+	bool is_short = is_short_write(stopped), has_same_arguments;
+
+	if (stopped->cs != CODE_SEGMENT_64 || !(is_short || (long)stopped->rax == -EINTR) || (signal != 0 && !is_ignored(tid, signal)))
 		return false;
-	registers->rax = (unsigned long long)-ERESTARTNOHAND;
-	return true;
+	if (!(is_short ? prepare_rest(tid, &next) : prepare_repeat(tid, &next)))
+		return false;
+	has_same_arguments = memcmp(&next, stopped, sizeof(next)) == 0;
+	next.rax = (unsigned long long)-ERESTARTNOHAND;
+	if (is_short || !(has_same_arguments || is_in_c_library(tid, next.rip)))
+		return call_frames_enter(tid, stopped, &next);
+	ptrace(PTRACE_SETREGS, tid, 0, &next);
+	return false;
 }

@@ -356,7 +356,7 @@ bool writers_check(pid_t keeper)
 	for (struct watch **link = &watches, *watch; (watch = *link) != NULL;) {
 		if (watch->file != NULL)
 			check(watch, is_scan_complete);
-		free(watch->holders);
+		holders_free(watch->holders);
 		watch->holders = NULL;
 		watch->is_mapped = false;
 		is_undecided |= watch->calls > 0;

@@ -24,7 +24,7 @@ $(OUT)/fulcrum-job: ../job/fulcrum-job.c ../job/owner.c $(JOB) \
 		$(wildcard ../slurm/script.[ch] ../slurm/witness.[ch] ../keeper/signals.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
 
-$(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch] ../guard/*.[ch]) Makefile | $(OUT)
+$(OUT)/fulcrum-keeper: $(wildcard ../keeper/*.[ch] ../guard/*.[ch]) finish_code.h Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
 
 $(OUT)/fulcrum-part: $(wildcard ../part/*.[ch]) Makefile | $(OUT)
@@ -44,7 +44,7 @@ $(OUT)/mpich-finalize.so: ../mpich/finalize.c ../mpich/own_memory.c Makefile | $
 COPIED_CFLAGS := -O2 -ffreestanding -fPIC -fno-stack-protector -fno-asynchronous-unwind-tables \
 	-fcf-protection=none -mgeneral-regs-only -fno-tree-loop-distribute-patterns
 
-$(OUT)/parasite.bin: parasite.h
+$(OUT)/parasite.bin: finish_code.h parasite.h
 $(OUT)/%.bin: %.c %.lds syscall.h Makefile | $(OUT)
 	$(CC) $(WARN) $(COPIED_CFLAGS) -c -o $(OUT)/$*.o $<
 	$(LD) -T $*.lds -o $(OUT)/$*.elf $(OUT)/$*.o

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job.protection;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,12 +12,14 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.fulcrum.runtime.abi.Nr;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Until its crash, a program does not notice its guard. Needs root, but no node. */
@@ -25,10 +28,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GuardTest {
     /** The handler lets the guard trace the program. */
     private static final String TRACED = """
-            import ctypes, select, signal
+            import ctypes, mmap, select, signal, socket
             signal.signal(signal.SIGTERM, lambda *_: None)
             assert 'TracerPid:\\t0' not in read('/proc/self/status')
             libc, epoll, events = changes.libc, select.epoll(), ctypes.create_string_buffer(128)
+            # As in a static program: mov %rcx, %r10; mov $232, %eax; syscall; ret
+            code = mmap.mmap(-1, 4096, mmap.MAP_PRIVATE, 7); code.write(bytes.fromhex('4989ca b8e8000000 0f05 c3'))
+            own_epoll_wait = ctypes.CFUNCTYPE(ctypes.c_int)(ctypes.addressof(ctypes.c_char.from_buffer(code)))
             """;
 
     private final GuardedProgram program;
@@ -47,6 +53,7 @@ class GuardTest {
     @ValueSource(
             strings = {
                 "libc.epoll_wait(epoll.fileno(), events, 1, 300)",
+                "own_epoll_wait(epoll.fileno(), events, 1, 300)",
                 "libc.sigtimedwait(bytes(128), None, (ctypes.c_long * 2)(0, 300_000_000))"
             })
     void ignoredSignalsDoNotEndAWait(String wait) throws IOException {
@@ -65,12 +72,61 @@ class GuardTest {
         program.checkpoint();
         program.run(TRACED);
         program.start("result = libc.epoll_wait(epoll.fileno(), events, 1, 1000)");
-        await().until(() ->
-                Files.readString(Path.of("/proc/" + program.pid() + "/syscall")).startsWith("232 "));
+        awaitCall(Nr.EPOLL_WAIT);
 
         program.guard.pauseTracing();
 
         program.run("assert result == 0");
+    }
+
+    /** Python with the option -u, for example, drops the rest of a short write. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            os.pipe() | os.write(sink, data)
+            [end.detach() for end in socket.socketpair()] | libc.send(sink, data, len(data), 0)
+            """)
+    void ignoredSignalsDoNotShortenAWrite(String ends, String write) throws IOException {
+        program.checkpoint();
+        program.run(TRACED + """
+                (source, sink), data, got = %s, os.urandom(8 << 20), bytearray()
+                if os.fork() == 0:
+                    while len(got) < len(data): os.kill(os.getppid(), signal.SIGCHLD); got += os.read(source, 1000)
+                    os._exit(got != data)
+                assert %s == len(data)
+                assert os.wait()[1] == 0
+                """.formatted(ends, write));
+    }
+
+    @Test
+    void writeOutlastsAReleaseButEndsWithAHandledSignal() throws IOException {
+        program.checkpoint();
+        program.run(TRACED + """
+                source, sink = os.pipe()
+                if os.fork() == 0:
+                    while 'TracerPid:\\t0' not in read('/proc/self/status'): time.sleep(0.01)
+                    time.sleep(0.1); os.read(source, 1 << 20); select.select([source], [], [])
+                    os.kill(os.getppid(), signal.SIGTERM); os._exit(0)
+                """);
+        program.start("result = os.write(sink, bytes(1 << 20))");
+        awaitCall(Nr.WRITE);
+
+        program.guard.pauseTracing();
+
+        program.run("assert result == 2 << 16, result");
+    }
+
+    private void awaitCall(int number) {
+        await().until(() ->
+                Files.readString(Path.of("/proc/" + program.pid() + "/syscall")).startsWith(number + " "));
+    }
+
+    @Test
+    void hiddenProcessThatChangesAFileEndsTheProtection() throws IOException {
+        program.checkpoint();
+
+        program.run("PR_SET_DUMPABLE = 4; changes.libc.prctl(PR_SET_DUMPABLE, 0); write('file', '')");
+
+        assertFalse(program.guard.state().isProtected());
     }
 
     /** Debuggers use PTRACE_TRACEME, and LeakSanitizer uses PTRACE_ATTACH. */

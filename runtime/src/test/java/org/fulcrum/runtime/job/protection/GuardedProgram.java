@@ -1,7 +1,10 @@
 package org.fulcrum.runtime.job.protection;
 
 import static org.awaitility.Awaitility.await;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
@@ -62,6 +65,7 @@ final class GuardedProgram implements AutoCloseable {
         createDirectory(store.resolve("undo"));
         Files.createFile(store.resolve("lease.withdrawn.m.n1"));
         try (Agent root = Agent.start(programs)) {
+            hideProcessesOfOthers(root);
             keeper = root.fork(CLONE_NEWPID, 0, SIGCHLD);
             keeperId = ProcessId.of(keeper.localPid());
             Guards guards = new Guards(base);
@@ -81,6 +85,13 @@ final class GuardedProgram implements AutoCloseable {
         loop = new PythonLoop(keeper.fork(0, 0, SIGCHLD), control, work);
         guard.watch(loop.pid);
         guard.resumeTracing();
+    }
+
+    /** Many sites mount /proc in this way. */
+    private static void hideProcessesOfOthers(Agent root) {
+        root.require("unshare", Nr.UNSHARE, CLONE_NEWNS);
+        root.require("mount", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
+        root.require("mount", Nr.MOUNT, "proc", "/proc", "proc", 0, "hidepid=2");
     }
 
     private Path createDirectory(Path path) {

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rolls a program back while a second program of its user works in the same directory. Needs root, but no node. */
 @Tag("lab")
@@ -126,9 +125,14 @@ class OtherWritersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a", "w"})
-    void lineOfAnotherProgramInAnOpenLogIsNoticed(String mode) throws IOException {
+    @CsvSource({"a, 0", "w, 0", "a, 40"})
+    void lineOfAnotherProgramInAnOpenLogIsNoticed(String mode, int children) throws IOException {
         job.run("log = open('log', '" + mode + "', 1)");
+        job.run("""
+                for _ in range(%d):
+                    own = open('log', 'a')
+                    if os.fork() == 0: time.sleep(600)
+                """.formatted(children));
         job.checkpoint();
         job.run("print('own', file=log)");
         job.awaitFact(Fact.WRITTEN, () -> {});
