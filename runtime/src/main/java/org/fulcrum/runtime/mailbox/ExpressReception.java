@@ -23,6 +23,12 @@ final class ExpressReception implements Reception, Connections.Offer {
      */
     private static final long POLL_INTERVAL_MILLIS = 500;
 
+    /**
+     * The receiver asks for a connection only once, and its request can fail. The sender gets no answer then, so it
+     * must return to the carrier after this time.
+     */
+    private static final long OFFER_NANOS = 2_000_000_000L;
+
     private final Hello hello;
     private final MailboxMemory mailbox;
     private final SocketBytes stream;
@@ -80,9 +86,13 @@ final class ExpressReception implements Reception, Connections.Offer {
     }
 
     private synchronized void awaitEndOfConnection() throws InterruptedException {
+        long deadline = System.nanoTime() + OFFER_NANOS;
         // After the sender has closed the connection, the receiver can still read the rest by its own descriptor.
         while (!closed && !stream.peerGone()) {
             wait(POLL_INTERVAL_MILLIS);
+            if (taken ? !mailbox.incoming().isHeldByOwner(slot) : System.nanoTime() - deadline > 0) {
+                close();
+            }
         }
     }
 

@@ -29,6 +29,7 @@ final class ExpressSender implements Connections.Offer {
     private final Runnable stopCarrier;
     private volatile boolean taken;
     private boolean closed;
+    private long firstPosition;
 
     /**
      * Creates a connection that the sender has not taken yet.
@@ -59,6 +60,7 @@ final class ExpressSender implements Connections.Offer {
                     mailbox.owner(),
                     mailbox.outgoing().address(slot),
                     true);
+            firstPosition = hello.firstPosition();
             CarrierFrames.writeHello(hello, stream);
             mailbox.outgoing().handToOwner(slot);
             if (sendDescriptor.test(stream.descriptor())) {
@@ -82,14 +84,26 @@ final class ExpressSender implements Connections.Offer {
     /**
      * Waits until the runtime can use the slot for this receiver again. This is the case when the sender has given the
      * slot back. It is also the case when the connection is broken and the sender is busy with other work.
+     *
+     * @return false if the receiver has confirmed nothing
      */
-    synchronized void awaitReturn() throws InterruptedException {
+    synchronized boolean awaitReturn() throws InterruptedException {
         while (!closed
                 && mailbox.outgoing().isHeldByOwner(slot)
                 && !(stream.peerGone() && mailbox.outgoing().takeBack(slot))) {
             wait(POLL_INTERVAL_MILLIS);
         }
+        boolean wasUsed = !closed && hasProgressed();
         close();
+        return wasUsed;
+    }
+
+    private boolean hasProgressed() {
+        try {
+            return mailbox.outgoing().ring(slot).head() != firstPosition;
+        } catch (RingException broken) {
+            return false;
+        }
     }
 
     /** Wakes {@link #awaitReturn}, because the sender may have given the slot back. */

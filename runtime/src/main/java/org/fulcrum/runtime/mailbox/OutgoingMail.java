@@ -66,10 +66,12 @@ final class OutgoingMail implements AutoCloseable {
         try {
             while (isWanted()) {
                 boolean carried = mailbox.outgoing().takeBack(slot) && carry(route.find());
-                if (express.isPresent() && express.get().isTaken()) {
-                    express.get().awaitReturn();
-                }
+                Optional<ExpressSender> taken = express.filter(ExpressSender::isTaken);
+                boolean hasExpressFailed = taken.isPresent() && !taken.get().awaitReturn();
                 endExpress();
+                if (!hasExpressFailed) {
+                    notifications.set(0);
+                }
                 pause = carried ? FIRST_PAUSE_MILLIS : Math.min(2 * pause, MAX_PAUSE_MILLIS);
                 TimeUnit.MILLISECONDS.sleep(pause);
             }
@@ -217,7 +219,6 @@ final class OutgoingMail implements AutoCloseable {
             office.connections(uid).withdraw(connectionName(), connection);
             connection.close();
         });
-        notifications.set(0);
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.mailbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
@@ -144,6 +145,18 @@ class ExpressLaneTest {
         assertTrue(
                 results.stream().allMatch(result -> result.endsWith("express") || result.endsWith("carrier")),
                 results::toString);
+    }
+
+    @SecondTier
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void messagesArriveIfTheReceiverCannotTakeItsConnection() throws Exception {
+        Files.delete(nodes.node("b").mailboxDirectory().resolveSibling(ConnectionServer.NAME));
+
+        List<String> results = exchange(MESSAGE_PROGRAM, MESSAGES / 20, () -> {});
+
+        assertFalse(results.getFirst().startsWith("0 "), "the sender has not tried the express lane");
+        assertEquals("0 carrier", results.getLast());
     }
 
     private void restartRuntimes() throws IOException {
