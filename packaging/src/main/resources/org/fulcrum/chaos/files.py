@@ -21,9 +21,10 @@ STATUS = 7
 def report(trace):
     """Needs neither the shared storage nor the guard, so a copy that has outlived its lease still reports."""
     for number in itertools.count():
-        # Each copy has a private /tmp with a new name. The clocks of two copies can be equal.
+        # Each copy but the first has a private /tmp with a new name. The clocks of two copies can be equal.
         with open("/proc/self/mountinfo") as mounts:
-            copy = re.search(r"/fulcrum-job-[\w-]+-(\w+)/", mounts.read())[1]
+            private = re.search(r"/fulcrum-job-[\w-]+-(\w+)/", mounts.read())
+        copy = private[1] if private else "first"
         os.write(trace, f"{os.environ['FULCRUM_JOB']} {os.uname().nodename} {copy} {number}\n".encode())
         time.sleep(PAUSE_SECONDS)
 

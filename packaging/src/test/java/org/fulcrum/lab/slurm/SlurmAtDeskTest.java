@@ -39,7 +39,7 @@ class SlurmAtDeskTest extends SlurmSite {
 
     @Test
     void twoNodesOfAFullClusterAreRebootedWithTheKeyboard() throws IOException {
-        try (BusyQueue queue = new BusyQueue(lab, 40);
+        try (BusyQueue queue = new BusyQueue(lab, 80);
                 ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
             List<String> before = List.of(lab.bootOf("n1"), lab.bootOf("n2"), lab.bootOf("n4"));
             console.read("#card-n1 .slurm-state", "allocated: 2 of 2 CPUs");
