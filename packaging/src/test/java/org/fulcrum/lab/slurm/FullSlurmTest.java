@@ -279,6 +279,32 @@ class FullSlurmTest extends SlurmSite {
         }
     }
 
+    /** The job is pending when its node reads it, and runs when the controller gets the update. */
+    @Test
+    void resumeSucceedsIfSlurmStartsTheJobBeforeItsLastUpdate() throws IOException {
+        run("""
+                set -e
+                cp "$(command -v scontrol)" /tmp/scontrol
+                cat >/tmp/late <<'END'
+                #!/bin/sh
+                case "$*" in *state=queued*)
+                  /tmp/scontrol update PartitionName=all State=UP
+                  until squeue -h -t R | grep -q .; do sleep 0.1; done
+                esac
+                exec /tmp/scontrol "$@"
+                END
+                chmod 755 /tmp/late
+                mount --bind /tmp/late "$(command -v scontrol)"
+                """);
+        try (BatchJob job = new BatchJob(lab, "-t 20", SCRIPT)) {
+            run("fulcrum hibernate " + job.name() + "; scontrol update PartitionName=all State=DOWN");
+            run("fulcrum resume " + job.name());
+            assertEndsOn(job.field("NodeList"), job);
+        } finally {
+            run("umount --lazy \"$(command -v scontrol)\"; scontrol update PartitionName=all State=UP");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"50, 'scontrol release '", "10, fulcrum resume slurm/"})
     void storedJobKeepsANewTimeLimitButItsUserCannotRaiseIt(int minutes, String resume) throws IOException {

@@ -142,13 +142,26 @@ public final class SlurmController {
      */
     public static boolean change(String id, Function<SlurmJob, List<String>> settings) throws IOException {
         synchronized (COMMENT_LOCKS.get(Math.floorMod(id.hashCode(), COMMENT_LOCKS.size()))) {
-            Optional<SlurmJob> job = job(id);
-            List<String> words = job.map(settings).orElse(List.of());
-            if (!words.isEmpty()) {
-                update(job.orElseThrow(), words.toArray(String[]::new));
+            Optional<SlurmJob> before = job(id);
+            try {
+                return apply(before, settings);
+            } catch (IOException failed) {
+                // Slurm may have started the job since it was read, and then refuses the settings of a pending job.
+                if (before.filter(SlurmJob::isPending).isEmpty()) {
+                    throw failed;
+                }
+                SlurmJob started = job(id).filter(SlurmJob::isAllocated).orElseThrow(() -> failed);
+                return apply(Optional.of(started), settings);
             }
-            return !words.isEmpty();
         }
+    }
+
+    private static boolean apply(Optional<SlurmJob> job, Function<SlurmJob, List<String>> settings) throws IOException {
+        List<String> words = job.map(settings).orElse(List.of());
+        if (!words.isEmpty()) {
+            update(job.orElseThrow(), words.toArray(String[]::new));
+        }
+        return !words.isEmpty();
     }
 
     /**
