@@ -11,6 +11,7 @@
 #include <sys/uio.h>
 
 #include "../launcher/finish_code.h"
+#include "processes.h"
 #include "support.h"
 
 /* FinishCodeRegion.java and CallFrames.java describe the region and the frame. */
@@ -40,13 +41,11 @@ static bool is_code_at(pid_t tid, uint64_t address)
 /* Returns 0 if the process has no region. */
 static uint64_t find_region(pid_t tid)
 {
-	char path[64], *line = NULL;
+	char *line = NULL;
 	uint64_t region = 0, start, inode;
 	size_t size_bytes = 0;
-	FILE *maps;
+	FILE *maps = process_open_text(tid, "maps");
 
-	snprintf(path, sizeof(path), "/proc/%d/maps", (int)tid);
-	maps = fopen(path, "re");
 	if (maps == NULL)
 		return 0;
 	while (region == 0 && getline(&line, &size_bytes, maps) > 0)
@@ -84,6 +83,7 @@ static bool continue_in_new_frame(pid_t tid, uint64_t region, const struct user_
 	next.rip = region + CODE_OFFSET + AFTER_CALL;
 	next.rsp = address;
 	next.rbx = 0;
+	ptrace(PTRACE_PEEKDATA, tid, address, 0); /* grows the stack, which process_vm_writev(2) does not */
 	return process_vm_writev(tid, &local, 1, &remote, 1, 0) == sizeof(frame) && continue_in_frame(tid, r, next);
 }
 

@@ -117,14 +117,6 @@ static void prepare_open(uint64_t directory, uint64_t address, uint64_t flags)
 			       use_of(flags) | ((flags & O_TRUNC) != 0 ? USE_WRITE : 0));
 }
 
-static long long number_of(pid_t tid, int fd, const char *key, int base)
-{
-	char file[32];
-
-	snprintf(file, sizeof(file), "fdinfo/%d", fd);
-	return process_number(tid, file, key, base);
-}
-
 /* Finds the file of a descriptor that is open for writing. */
 static bool find_written(pid_t tid, int fd)
 {
@@ -157,8 +149,8 @@ static void prepare_offset(pid_t tid, int fd, int64_t offset, int whence, bool e
 {
 	if (!find_written(tid, fd))
 		return;
-	offset += whence == SEEK_CUR ? number_of(tid, fd, "pos:", 10) : whence == SEEK_END ? first.status.st_size : 0;
-	before_content(&first, offset, ends_append || (number_of(tid, fd, "flags:", 8) & O_APPEND) == 0 ? TO_THE_END : 0,
+	offset += whence == SEEK_CUR ? descriptor_number(tid, fd, "pos:", 10) : whence == SEEK_END ? first.status.st_size : 0;
+	before_content(&first, offset, ends_append || (descriptor_number(tid, fd, "flags:", 8) & O_APPEND) == 0 ? TO_THE_END : 0,
 		       USE_STREAM);
 }
 
@@ -347,7 +339,7 @@ void calls_prepare(const struct seccomp_notif *waiting, struct seccomp_notif_res
 static void prepare_descriptor(pid_t pid, int fd)
 {
 	if (find_written(pid, fd)) {
-		long long flags = number_of(pid, fd, "flags:", 8), offset = number_of(pid, fd, "pos:", 10);
+		long long flags = descriptor_number(pid, fd, "flags:", 8), offset = descriptor_number(pid, fd, "pos:", 10);
 
 		before_content(&first, offset, (flags & O_APPEND) == 0 ? TO_THE_END : 0, use_of((uint64_t)flags) | (offset != 0 ? USE_STREAM : 0));
 	}

@@ -114,10 +114,8 @@ void holders_scan_mappings(pid_t pid, void (*visit)(const struct mapping *mappin
 	char path[96], *line = NULL, text[PATH_MAX], access[8];
 	unsigned long start, end, offset, inode;
 	size_t size_bytes = 0;
-	FILE *maps;
+	FILE *maps = process_open_text(pid, "maps");
 
-	snprintf(path, sizeof(path), "/proc/%d/maps", (int)pid);
-	maps = fopen(path, "re");
 	while (maps != NULL && getline(&line, &size_bytes, maps) > 0) {
 		ssize_t length;
 

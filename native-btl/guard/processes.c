@@ -44,7 +44,7 @@ static int open_file(pid_t pid, const char *file)
 	return fd;
 }
 
-static FILE *open_text(pid_t pid, const char *file)
+FILE *process_open_text(pid_t pid, const char *file)
 {
 	int fd = open_file(pid, file);
 
@@ -91,7 +91,7 @@ void process_for_descendants(pid_t pid, void (*visit)(pid_t pid))
 		FILE *children;
 
 		snprintf(file, sizeof(file), "task/%d/children", tid);
-		children = open_text(pid, file);
+		children = process_open_text(pid, file);
 		for (int child; children != NULL && fscanf(children, "%d", &child) == 1;) {
 			visit(child);
 			process_for_descendants(child, visit);
@@ -103,7 +103,7 @@ void process_for_descendants(pid_t pid, void (*visit)(pid_t pid))
 
 long long process_number(pid_t pid, const char *file, const char *key, int base)
 {
-	FILE *text = open_text(pid, file);
+	FILE *text = process_open_text(pid, file);
 	long long number = -1;
 	size_t size_bytes = 0;
 	char *line = NULL;
@@ -116,6 +116,14 @@ long long process_number(pid_t pid, const char *file, const char *key, int base)
 	free(line);
 	fclose(text);
 	return number;
+}
+
+long long descriptor_number(pid_t pid, int fd, const char *key, int base)
+{
+	char file[32];
+
+	snprintf(file, sizeof(file), "fdinfo/%d", fd);
+	return process_number(pid, file, key, base);
 }
 
 bool process_read(pid_t pid, const char *file, char *text, size_t size_bytes)

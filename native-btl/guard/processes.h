@@ -3,10 +3,14 @@
 #define FULCRUM_PROCESSES_H
 
 #include <stdbool.h>
+#include <stdio.h>
 #include <sys/types.h>
 
 /* Makes CAP_SYS_PTRACE effective for the calling thread, or ends that. */
 void process_use_rights(bool uses);
+
+/* Opens a file of a process for reading. Returns NULL on failure. */
+FILE *process_open_text(pid_t pid, const char *file);
 
 /* Visits each number in a directory of a process, such as "task" or "fd". Returns false if it may not be read. */
 bool process_for_each(pid_t pid, const char *directory, void (*visit)(pid_t pid, int number));
@@ -16,6 +20,9 @@ void process_for_descendants(pid_t pid, void (*visit)(pid_t pid));
 
 /* Returns the number behind a key in a file of a process, or -1. */
 long long process_number(pid_t pid, const char *file, const char *key, int base);
+
+/* Returns the number behind a key in the fdinfo of a descriptor, or -1. */
+long long descriptor_number(pid_t pid, int fd, const char *key, int base);
 
 /* Reads the start of a file of a process, and adds a zero byte. */
 bool process_read(pid_t pid, const char *file, char *text, size_t size_bytes);

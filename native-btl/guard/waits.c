@@ -70,13 +70,11 @@ static bool is_ignored(pid_t tid, int signal)
 static bool is_in_c_library(pid_t tid, unsigned long long address)
 {
 	unsigned long long start, end = 0;
-	char path[64], *line = NULL;
+	char *line = NULL;
 	size_t size_bytes = 0;
 	bool is_found = false;
-	FILE *maps;
+	FILE *maps = process_open_text(tid, "maps");
 
-	snprintf(path, sizeof(path), "/proc/%d/maps", (int)tid);
-	maps = fopen(path, "re");
 	if (maps == NULL)
 		return false;
 	while (end <= address && getline(&line, &size_bytes, maps) > 0 && sscanf(line, "%llx-%llx", &start, &end) == 2)
@@ -149,13 +147,12 @@ static bool prepare_repeat(pid_t tid, struct user_regs_struct *r)
 /* Only a fatal signal interrupts a write to a regular file. */
 static bool waits_for_room(pid_t tid, int fd)
 {
-	char link[64], info[32];
+	char link[64];
 	struct statx status;
 
 	snprintf(link, sizeof(link), "/proc/%d/fd/%d", (int)tid, fd);
-	snprintf(info, sizeof(info), "fdinfo/%d", fd);
 	return statx(AT_FDCWD, link, AT_STATX_DONT_SYNC, STATX_TYPE, &status) == 0 && !S_ISREG(status.stx_mode) &&
-	       (process_number(tid, info, "flags:", 8) & O_NONBLOCK) == 0;
+	       (descriptor_number(tid, fd, "flags:", 8) & O_NONBLOCK) == 0;
 }
 
 /* rcx has the return address of the call. If the kernel is about to repeat the call, rip is lower, and rax has its number. */

@@ -32,9 +32,13 @@ class GuardTest {
             signal.signal(signal.SIGTERM, lambda *_: None)
             assert 'TracerPid:\\t0' not in read('/proc/self/status')
             libc, epoll, events = changes.libc, select.epoll(), ctypes.create_string_buffer(128)
+            def function(text):
+                code = mmap.mmap(-1, 4096, mmap.MAP_PRIVATE, 7); code.write(bytes.fromhex(text))
+                return lambda *given: ctypes.CFUNCTYPE(ctypes.c_int)(ctypes.addressof(ctypes.c_char.from_buffer(code)))(*given)
             # As in a static program: mov %rcx, %r10; mov $232, %eax; syscall; ret
-            code = mmap.mmap(-1, 4096, mmap.MAP_PRIVATE, 7); code.write(bytes.fromhex('4989ca b8e8000000 0f05 c3'))
-            own_epoll_wait = ctypes.CFUNCTYPE(ctypes.c_int)(ctypes.addressof(ctypes.c_char.from_buffer(code)))
+            own_epoll_wait = function('4989ca b8e8000000 0f05 c3')
+            # mov %rsp, %r9; sub $0x100000, %rsp; and $-4096, %rsp; mov %rax, (%rsp); mov $1, %eax; syscall; mov %r9, %rsp; ret
+            write_at_end_of_stack = function('4989e1 4881ec00001000 4881e400f0ffff 48890424 b801000000 0f05 4c89cc c3')
             """;
 
     private final GuardedProgram program;
@@ -83,6 +87,7 @@ class GuardTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             os.pipe() | os.write(sink, data)
+            os.pipe() | write_at_end_of_stack(sink, data, len(data))
             [end.detach() for end in socket.socketpair()] | libc.send(sink, data, len(data), 0)
             """)
     void ignoredSignalsDoNotShortenAWrite(String ends, String write) throws IOException {
@@ -103,8 +108,8 @@ class GuardTest {
         program.run(TRACED + """
                 source, sink = os.pipe()
                 if os.fork() == 0:
-                    while 'TracerPid:\\t0' not in read('/proc/self/status'): time.sleep(0.01)
-                    time.sleep(0.1); os.read(source, 1 << 20); select.select([source], [], [])
+                    while 'TracerPid:\\t0' not in read(f'/proc/{os.getppid()}/status'): time.sleep(0.01)
+                    os.read(source, 1 << 20); select.select([source], [], [])
                     os.kill(os.getppid(), signal.SIGTERM); os._exit(0)
                 """);
         program.start("result = os.write(sink, bytes(1 << 20))");
