@@ -106,9 +106,9 @@ class GuardTest {
     void writeOutlastsAReleaseButEndsWithAHandledSignal() throws IOException {
         program.checkpoint();
         program.run(TRACED + """
-                source, sink = os.pipe()
+                (source, sink), parent = os.pipe(), os.path.realpath('/proc/self')
                 if os.fork() == 0:
-                    while 'TracerPid:\\t0' not in read(f'/proc/{os.getppid()}/status'): time.sleep(0.01)
+                    while 'TracerPid:\\t0' not in read(parent + '/status'): time.sleep(0.01)
                     os.read(source, 1 << 20); select.select([source], [], [])
                     os.kill(os.getppid(), signal.SIGTERM); os._exit(0)
                 """);
