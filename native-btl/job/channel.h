@@ -17,6 +17,25 @@
 /* Number of standard streams: input, output and error. */
 #define STREAMS 3
 
+/*
+ * frame                 from    sequence                      payload
+ * FIND_LOCK             caller  offset                        path; succeeds if exactly this byte is locked
+ * DIRECTORY             caller                                working directory
+ * PROGRAM               caller  owner                         path; succeeds if it is executable and has this owner
+ * REOPEN                caller  (open flags << 32) + stream   path
+ * RESULT                job     0 or errno                    none; also sent once after the TLS handshake
+ * ARGUMENT, VARIABLE    caller                                one argument of fulcrum-run; one variable
+ * START                 caller                                struct job_start
+ * STARTED               job     pid
+ * DATA                  both    stream                        per write: length u32, bytes; empty at the stream's end
+ * WRITTEN, CLOSED       both    stream                        none; answers DATA: send more; writing has failed
+ * SIGNAL, GROUP_SIGNAL  caller  signal                        none; for the first process, or for its group
+ * STOPPED               job
+ * EXITED                job     status of wait(2)             struct job_end
+ * DETACH                caller  1 for --nohup                 job id; the caller's node is being drained
+ * DETACHED              job                                   none; the job now outlives the connection
+ * MOVED                 job                                   none; the job has left, and the caller must disconnect
+ */
 enum frame_type {
 	FRAME_OPEN = 1,
 	FRAME_OPENED = 2,

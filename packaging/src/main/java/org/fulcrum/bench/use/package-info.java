@@ -1,4 +1,4 @@
-/** Records for what the nodes of a lab use their processors, and draws timelines. */
+/** Records the CPU usage of the nodes of a lab, and draws timelines. */
 @NullMarked
 package org.fulcrum.bench.use;
 

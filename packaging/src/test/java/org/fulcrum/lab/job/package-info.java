@@ -1,4 +1,4 @@
-/** Tests of whole jobs that get new homes. */
+/** Tests of job migration. */
 @NullMarked
 package org.fulcrum.lab.job;
 

@@ -1,7 +1,14 @@
 package org.fulcrum.runtime.precopy;
 
 /**
- * Types of the frames on a connection for pre-copied pages (docs/engineers/precopy.md). The sequence names the process.
+ * Types of the frames on a connection for pre-copied pages (docs/engineers/precopy.md). The sequence is the pid in the
+ * job, or 0 for a single process. A job's shared memory and scratch files use the job's own connection instead.
+ *
+ * <pre>
+ * AREAS   list of (start, end long · flags int) · PageRuns of the ranges that have content
+ * PAGES   at most 256 KiB of content · address and size of each range, long · number of ranges, long
+ * FAILED  cause text
+ * </pre>
  */
 final class PrecopyFrames {
     /** Source to target: the areas and pages of a process. The answer is {@link #DONE} or {@link #DECLINED}. */

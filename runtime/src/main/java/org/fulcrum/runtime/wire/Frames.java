@@ -1,9 +1,51 @@
 package org.fulcrum.runtime.wire;
 
 /**
- * Types of the frames between a home node and a host. The fields of each frame are in docs/engineers/moves.md. Every
- * connection to a stream port begins with the frame {@link #OPEN}. The purpose in this frame decides which frames may
- * follow.
+ * Types of the frames between a home node and a host (docs/engineers/moves.md). Every connection to a stream port
+ * begins with the frame {@link #OPEN}, of at most 256 bytes. The purpose in this frame decides which frames may follow.
+ * Other nodes receive a ticket as the token {@code NUMBER@spiffe://SITE/node/ISSUER}.
+ *
+ * <p>Home numbers its commands in the sequence field, starting at 1. The host executes them in order, and answers with
+ * the same number on the same connection. When home reattaches, the sequence of OPEN is its CLOCK_BOOTTIME in ns. Of
+ * two such connections, the later time wins. The payloads are:
+ *
+ * <pre>
+ * OPEN             ticket number as 32 hex digits, text · purpose u8 · true if TLS may end, else nothing
+ * OPENED           whether TLS ends, boolean
+ * REFUSED, FAILED  cause text
+ * PREPARE          home text · pid, pid in its namespace, lowest nice value above 0, uid, gid int
+ *                  · CLOCK_MONOTONIC, CLOCK_BOOTTIME, lead of CLOCK_MONOTONIC_RAW, ns long · epoch long
+ *                  · files (path text · size long · HASH/STAMP text) · home's vdso · home's CPU mask
+ *                  · site and name of the node that will send the pages, text
+ * PREPARED         tokens for the pages and for reattaching, text · paths of missing files
+ *                  · time since the body's clocks were set, ns long · token for pre-copy, text
+ * OUTLINE          expected address of the scratch region, long · file mappings · thread ids, int
+ * REBUILD, IMAGE   the image; see ImageSection
+ * RUN              nice value and limits of the frozen program
+ * CONNECT_PAGES    host text · port int · token text
+ * PRECOPY          the same · target pause and time until the deadline, ms long
+ * PRECOPY_STATUS,  round int · sent and remaining bytes, ms of sending and of the last scan, long
+ * PRECOPIED        · percent of the time in which the body runs, int
+ * MEASURED         the fields of core/precopy/MemoryUse
+ * STOP             paths that the next host lacks
+ * OFFER_BODY       name of the next home, text
+ * CLAIM_BODY       pid of the new deputy, int · lead of the raw clock, ns long
+ * BODY_OFFERED     token for PURPOSE_CLAIM after an offer, or for PURPOSE_REATTACH after a claim, text
+ * REATTACHED       frozen boolean · protocol version u8 · the vdso that the body expects, bytes
+ * EXITED           status of wait(2), int
+ * CALL             see platform/CallLayout; CALL_RESULT and READ_AHEAD repeat the call's sequence
+ * FILE_OFFSET      descriptor, old offset, new offset, long; the sequence is that of READ_AHEAD
+ * SIGNAL           siginfo, 128 bytes
+ * SIGNALFD_REPORT  signals that signalfds read, long · those that are pending at home, long
+ * SIGNALS_WANTED   signals long
+ * MIRROR           tid or negative errno, long; the sequence is that of NEED_MIRROR
+ * NEED_HOME        cause text · u8: 1 the program needs home, 2 the host stops
+ *                  · whether a descriptor follows, boolean · descriptor of the call, int
+ * MAPPINGS         list of (start, end long · protection u8 · path text)
+ *                  · list of ranges about to be mapped (start, end long)
+ * </pre>
+ *
+ * <p>CANCEL, NEED_MIRROR and DROP_MIRROR carry a thread id as their sequence.
  */
 public final class Frames {
     /** First frame of a connection. Contains the number of a ticket and the purpose of the connection. */

@@ -1,6 +1,24 @@
 package org.fulcrum.runtime.wire;
 
-/** The sections of an image. docs/engineers/moves.md lists their fields. A tag is never used for another content. */
+/**
+ * The sections of an image. A tag is never used for another content. An image begins with its number of sections (u16).
+ * Each section has a tag (u16), whether it is required (boolean), and its content (bytes). The journal stores only the
+ * first five sections.
+ *
+ * <pre>
+ * PROCESS      pid, scratch region, memory bounds, auxv, name, time of the capture
+ * THREADS      per thread: tid, registers, signal mask, rseq, robust list, alternate stack, pending signals
+ * SCHEDULING   per thread: policy, niceness, affinity, timer slack
+ * MAPPINGS     mappings and their advice
+ * SIGNALS      signal actions, pending signals of the process
+ * TIMERS       timers of threads
+ * OPEN_MEMORY  shared memory that the program has open
+ * SETTINGS     protection keys, locking of new mappings, CPU timers, transparent huge pages, AMX
+ * PAGES        the pages that will be sent, and the mappings that are sent completely
+ * USAGE        resource usage of the process and its threads, memory peaks
+ * KEPT_PAGES   the pre-copied pages that are still valid, with their areas
+ * </pre>
+ */
 enum ImageSection {
     PROCESS(1, true),
     THREADS(2, true),

@@ -7,7 +7,11 @@ import org.jgroups.util.UUID;
 
 /**
  * The group addresses of nodes. An address contains the node's release and protocol versions, because gossip passes
- * addresses on unchanged, also through nodes of other releases. docs/engineers/protocols.md has the layout.
+ * addresses on unchanged, also through nodes of other releases.
+ *
+ * <pre>
+ * 0 "fulcrum" · 7 highest protocol version · 8 lowest protocol version · 9 major, minor release · 11 to 15 random
+ * </pre>
  */
 public final class NodeAddress {
     /** Upper half of the address: "fulcrum" in ASCII, and one byte for the highest version of the protocol. */

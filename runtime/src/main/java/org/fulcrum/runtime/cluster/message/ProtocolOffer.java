@@ -12,7 +12,18 @@ import org.fulcrum.runtime.api.NodeRelease;
  * @param required flags that the other node must have
  */
 public record ProtocolOffer(NodeRelease release, List<String> features, List<String> required) {
-    /** docs/engineers/protocols.md explains each flag. */
+    /**
+     * The flags that this release has and requires.
+     *
+     * <pre>
+     * file-hashes     compares files by stamps and hashes
+     * image-sections  reads and writes an image as sections
+     * mailboxes       migrates a mailbox with its program
+     * page-rounds     sends and receives pages in rounds
+     * precopy         copies memory while the program runs
+     * reattach        reconnects a body to its restarted home node
+     * </pre>
+     */
     private static final List<String> FEATURES =
             List.of("file-hashes", "image-sections", "mailboxes", "page-rounds", "precopy", "reattach");
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Answers calls with which a program asks for its own resource usage. These are clock_gettime(2) with a CPU-time clock,
  * getrusage(2), and the program's own part of times(2). The {@link NotificationLoop} reads the clocks. All other calls
  * are answered on the tracer thread. The clocks and getrusage arrive here only if they bypass the C library, which
- * calls code in the body instead (decision 20).
+ * calls code in the body instead (decision 18).
  */
 final class UsageCalls implements CallHandler {
     private static final int CLOCK_PROCESS = 2;

@@ -21,6 +21,16 @@ import org.fulcrum.runtime.remotestart.JobTicket;
 /**
  * The messages on a connection for job moves (docs/engineers/job-moves.md). Their names and fields are part of the
  * protocol.
+ *
+ * <p>A job can outlive an upgrade. So these messages cross between releases, and may only get appended fields:
+ *
+ * <pre>
+ * refusing an old release  Greeting, Answer
+ * a move in doubt          Report
+ * the stub                 Signal, AwaitEnd, Elsewhere, Ended, Fetch, FileEnd
+ * a relayed stream         Connect, and the packets of the pumps
+ * any answer               Done, Failed
+ * </pre>
  */
 public sealed interface JobMessage {
     /**

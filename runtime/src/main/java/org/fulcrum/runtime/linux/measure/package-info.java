@@ -1,6 +1,6 @@
 /**
- * Measures this node and its processes: processor time, demand, memory, control groups, and the speed of a processor.
- * The heartbeat reads these figures once per second.
+ * Measures this node and its processes: CPU time, demand, memory, cgroups, and the speed of a CPU. The heartbeat reads
+ * these figures once per second.
  */
 @NullMarked
 package org.fulcrum.runtime.linux.measure;

@@ -13,6 +13,9 @@ import org.fulcrum.runtime.platform.PageRuns;
  * The header of one round on a connection for pages. The content of its ranges follows the header directly. A later
  * round may send a page again.
  *
+ * <p>The header has the length of its other fields (int), whether the round is the last (boolean), and the ranges
+ * (bytes). A connection carries at most 64 rounds.
+ *
  * @param ranges the pages of the round, in the order of their transfer
  * @param isLast whether no further round follows
  */

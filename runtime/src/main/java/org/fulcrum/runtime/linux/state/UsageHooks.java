@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the C library of a program call the code of a {@link UsageTable}. The program's processor clocks and its raw
- * clock then continue on all nodes (decisions 18 and 20). Two things change, both in the program's private memory:
+ * clock then continue on all nodes (decision 18). Two things change, both in the program's private memory:
  *
  * <ul>
  *   <li>The library's pointer to the vdso's clock_gettime points to the table's function.

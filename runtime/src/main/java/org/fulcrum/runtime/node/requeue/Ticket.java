@@ -17,6 +17,21 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * administrators can change. With it, any node can finish a handover, and a proxy knows that it must not start the
  * script.
  *
+ * <p>A missing key means 0. A reader skips unknown keys, and treats an unknown state as {@code moving}.
+ *
+ * <pre>
+ * state                        moving, stored, held or queued between allocations; running or protected in one
+ * limit, min, nice, norequeue  the job's own settings, which a handover changes; times in minutes
+ * set                          the limit that Fulcrum last set, in minutes; any other limit was set by a person
+ * steps                        the job has used srun
+ * nodes, share                 the number of nodes of a multi-node job, and its CPUs on each
+ * first, force, round          the job goes first; accepts changed files; begins a new round of its total time
+ * protected                    the state becomes protected again after the handover
+ * restart                      the job has crashed, and nobody has requested its resume
+ * job, restarts                see the parameters
+ * left, more, granted          see the parameters; in seconds
+ * </pre>
+ *
  * @param job the id in Fulcrum
  * @param restarts Slurm's count of requeues during the allocation that the job has left, or in which it runs
  * @param terms the job's settings before its first handover
