@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three clean Debian systems with systemd and without access to a mirror follow docs/administrators/getting-started.md
- * and docs/administrators/upgrade.md.
+ * and docs/administrators/installation.md.
  */
 @ToleratesLoad
 @SecondTier
@@ -41,7 +41,7 @@ class GettingStartedTest {
     private static final String RUNTIME_PID = "systemctl show --value -p MainPID fulcrum";
 
     private final Instructions page = new Instructions("administrators/getting-started.md");
-    private final Instructions upgradePage = new Instructions("administrators/upgrade.md");
+    private final Instructions upgradePage = new Instructions("administrators/installation.md");
     private final Lab lab = Machine.startLab("getting-started", 3);
     private final Machine n1 = new Machine(lab, "n1");
     private final Machine n2 = new Machine(lab, "n2");
@@ -162,7 +162,7 @@ class GettingStartedTest {
 
     private void remove() {
         assertCountsOn("n2");
-        upgradePage.follow("Remove", this::run);
+        upgradePage.follow("Remove Fulcrum", this::run);
         assertCounts();
         for (Machine machine : machines) {
             assertStoppedCleanly(machine);

@@ -59,7 +59,7 @@ class TasksTest {
             return shell.apply(step);
         });
         page.follow("Upgrade the kernels", shell);
-        page.follow("A notice of preemption", shell);
+        page.follow("Evacuate a node before a deadline", shell);
         lab.fulcrum("n1", "undrain", "n2").requireSuccess();
 
         startJob("n2", "sweep");
@@ -68,7 +68,7 @@ class TasksTest {
                 TIMEOUT,
                 () -> lab.fulcrum("n1", "ps", "--node", "n2").text().contains("simulate"));
         lab.off("n2");
-        page.follow("A dead node", shell);
+        page.follow("What happens when a node dies?", shell);
         lab.on("n2");
         page.follow("After the return of a dead node", shell);
 

@@ -5,7 +5,7 @@ import org.slf4j.MarkerFactory;
 
 /**
  * The names of log events. Each entry of level info or above has one as its marker. Administrators filter by these
- * names, so a name never changes. Their meanings are in docs/administrators/service.md.
+ * names, so a name never changes. Their meanings are in docs/reference/log-events.md.
  */
 public final class LogEvent {
     public static final Marker NODE_STARTED = MarkerFactory.getMarker("node.started");
