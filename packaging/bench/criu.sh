@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prints the figures of CRIU that docs/figures.md shows. Requires root. The first run installs a small Debian 13 into
-# the cache of the labs. HeadlineCharts has the medians.
+# Prints the figures of CRIU that docs/benchmarks.md shows. Requires root. The first run installs a small Debian 13 into
+# the cache of the labs.
 set -euo pipefail
 
 here=$(dirname "$(readlink -f "$0")")

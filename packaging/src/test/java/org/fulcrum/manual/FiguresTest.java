@@ -1,6 +1,7 @@
 package org.fulcrum.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -8,19 +9,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.fulcrum.bench.chart.HeadlineCharts;
 import org.fulcrum.bench.chart.StoredRow;
 import org.fulcrum.lab.Checkout;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/figures.md agrees with the result files. */
+/** Checks that docs/benchmarks.md agrees with the result files. */
 class FiguresTest {
     private static final Path REPOSITORY = Checkout.own();
     private static final Pattern LINK =
-            Pattern.compile("\\[([^]]+)]\\(\\.\\./packaging/bench/results/([a-z-]+)\\.md\\)");
+            Pattern.compile("\\[([0-9][^]]*)]\\(\\.\\./packaging/bench/results/([a-z-]+)\\.md\\)");
 
-    private final String page = Files.readString(REPOSITORY.resolve("docs/figures.md"));
+    private final String page = Files.readString(REPOSITORY.resolve("docs/benchmarks.md"));
 
     FiguresTest() throws IOException {}
 
@@ -36,18 +38,12 @@ class FiguresTest {
     }
 
     @Test
-    void tableListsExactlyTheMissedGoals() throws IOException {
-        List<String> missed = StoredRow.allIn(REPOSITORY).stream()
-                .filter(row -> !row.isMet())
-                .map(row -> row.file() + ": " + row.name())
-                .sorted()
-                .toList();
-        List<String> listed = LINK.matcher(page.split("## Missed goals", -1)[1])
-                .results()
-                .map(link -> link.group(2) + ": " + link.group(1))
-                .sorted()
-                .toList();
-
-        assertEquals(String.join("\n", missed), String.join("\n", listed));
+    void linkedNumbersAreInTheirResultFiles() throws IOException {
+        List<MatchResult> links = LINK.matcher(page).results().toList();
+        assertFalse(links.isEmpty());
+        for (MatchResult link : links) {
+            String results = Files.readString(StoredRow.directoryIn(REPOSITORY).resolve(link.group(2) + ".md"));
+            assertTrue(results.contains("| " + link.group(1) + " |"), link.group());
+        }
     }
 }

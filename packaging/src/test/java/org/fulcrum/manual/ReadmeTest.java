@@ -15,33 +15,24 @@ import org.junit.jupiter.api.Test;
 class ReadmeTest {
     private static final Path REPOSITORY = Checkout.own();
 
-    /** A row of figures has the name of the measurement, and its value as a link to the result file. */
+    /** A row has a value as a link to its result file, and then the value of the baseline. */
     private static final Pattern ROW =
-            Pattern.compile("\\| (?<name>.*) \\| \\[(?<value>.*)]\\((?<file>.*)\\) \\| (?<model>\\w+) \\|");
+            Pattern.compile("\\| .* \\| \\[(?<value>.*)]\\((?<file>.*)\\) \\| (?<baseline>\\S+ \\S+) .* \\|");
 
     @Test
     void figuresAreThoseOfTheResultFiles() throws IOException {
         String readme = Files.readString(REPOSITORY.resolve("README.md"));
-        String section = readme.split("## Figures", -1)[1].split("\n## ", -1)[0];
+        String section = readme.split("## Benchmarks", -1)[1].split("\n## ", -1)[0];
         List<String> rows =
                 section.lines().filter(line -> line.startsWith("|")).skip(2).toList();
-        assertTrue(rows.size() >= 3, section);
+        assertTrue(rows.size() >= 5, section);
         for (String row : rows) {
             Matcher cells = ROW.matcher(row);
             assertTrue(cells.matches(), row);
             String results = Files.readString(REPOSITORY.resolve(cells.group("file")));
-            assertTrue(results.contains("| " + cells.group("name") + " | " + cells.group("value") + " |"), row);
-            assertTrue(results.matches("(?s).* on 2 processors \\([^\n]*" + cells.group("model") + ".*"), row);
+            assertTrue(results.contains("| " + cells.group("value") + " | " + cells.group("baseline") + ", "), row);
+            assertTrue(section.contains(results.replaceFirst("(?s).* on 2 processors \\(.*?(EPYC|Xeon).*", "$1")), row);
         }
-    }
-
-    @Test
-    void ratioOfTheSweepIsThatOfItsResultFile() throws IOException {
-        Matcher link = Pattern.compile("\\[([\\d.]+) times]\\((.*?)\\)")
-                .matcher(Files.readString(REPOSITORY.resolve("README.md")));
-        assertTrue(link.find());
-        String mixedJobs = Files.readAllLines(REPOSITORY.resolve(link.group(2))).get(2);
-        assertTrue(mixedJobs.contains("GNU parallel | " + link.group(1) + " |"), mixedJobs);
     }
 
     @Test

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /**
- * Compares the reference with the code. {@code FindingTest}, {@code LogEventTest} and {@code MonitoringTest}
- * check its other tables.
+ * Compares the reference with the code. {@code FindingTest}, {@code LogEventTest} and {@code MonitoringTest} check its
+ * other tables.
  */
 class ReferenceTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Locale;
 
 /** Horizontal bars on one scale that begins at 0. Texts must contain no markup. */
-record BarChart(String title, List<Bar> bars) {
+record BarChart(String title, Better better, List<Bar> bars) {
     private static final int LABEL_WIDTH = 340;
     private static final int BAR_WIDTH = 360;
-    private static final int VALUE_WIDTH = 130;
-    private static final int TITLE_HEIGHT = 32;
+    private static final int VALUE_WIDTH = 90;
+    private static final int TITLE_HEIGHT = 48;
     private static final int ROW_HEIGHT = 22;
     private static final int GAP = 8;
     private static final int DIGITS = 3;
@@ -25,18 +25,25 @@ record BarChart(String title, List<Bar> bars) {
         }
     }
 
-    record Bar(String label, double value, Source source, Goal goal) {
-        double extent() {
-            return goal.isNone() ? value : Math.max(value, goal.bound());
-        }
+    /** The direction in which a result improves. */
+    enum Better {
+        LOWER,
+        HIGHER
     }
+
+    record Bar(String label, double value, String unit, Source source) {}
 
     String svg() {
         double pixelsPerUnit =
-                BAR_WIDTH / bars.stream().mapToDouble(Bar::extent).max().orElseThrow();
+                BAR_WIDTH / bars.stream().mapToDouble(Bar::value).max().orElseThrow();
         StringBuilder svg = new StringBuilder();
         svg.append(String.format(
                 Locale.ROOT, "<text x='%d' y='20' font-size='13' font-weight='bold'>%s</text>\n", GAP, title));
+        svg.append(String.format(
+                Locale.ROOT,
+                "<text x='%d' y='37' fill='#59636e'>%s is better</text>\n",
+                GAP,
+                better == Better.LOWER ? "Lower" : "Higher"));
         for (int i = 0; i < bars.size(); i++) {
             svg.append(row(bars.get(i), TITLE_HEIGHT + i * ROW_HEIGHT, pixelsPerUnit));
         }
@@ -45,17 +52,6 @@ record BarChart(String title, List<Bar> bars) {
 
     private static String row(Bar bar, int top, double pixelsPerUnit) {
         int textLine = top + ROW_HEIGHT / 2 + GAP / 2;
-        String goalMark = "";
-        String goalText = "";
-        if (!bar.goal.isNone()) {
-            goalMark = String.format(
-                    Locale.ROOT,
-                    "<path d='M%.1f %dv%d' stroke='#1f2328' stroke-width='2'/>\n",
-                    LABEL_WIDTH + bar.goal.bound() * pixelsPerUnit,
-                    top + 1,
-                    ROW_HEIGHT - 2);
-            goalText = "<tspan fill='#59636e'>, goal " + Digits.rounded(bar.goal.bound(), DIGITS) + "</tspan>";
-        }
         return String.format(
                         Locale.ROOT,
                         "<text x='%d' y='%d' text-anchor='end'>%s</text>\n",
@@ -70,13 +66,14 @@ record BarChart(String title, List<Bar> bars) {
                         bar.value * pixelsPerUnit,
                         ROW_HEIGHT - GAP,
                         bar.source.color)
-                + goalMark
                 + String.format(
                         Locale.ROOT,
-                        "<text x='%.1f' y='%d'>%s%s</text>\n",
-                        LABEL_WIDTH + bar.extent() * pixelsPerUnit + GAP,
+                        "<text x='%.1f' y='%d'>%s %s</text>\n",
+                        LABEL_WIDTH + bar.value * pixelsPerUnit + GAP,
                         textLine,
-                        Digits.rounded(bar.value, DIGITS),
-                        goalText);
+                        bar.value < 100
+                                ? Digits.rounded(bar.value, DIGITS)
+                                : String.format(Locale.ROOT, "%,.0f", bar.value),
+                        bar.unit);
     }
 }

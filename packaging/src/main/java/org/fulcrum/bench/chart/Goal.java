@@ -34,13 +34,6 @@ public record Goal(double bound, boolean isMax) {
         return isMax ? x <= bound : x >= bound;
     }
 
-    /** Reads the text of {@link #toString}. */
-    static Goal parse(String text) {
-        return text.isEmpty()
-                ? none()
-                : new Goal(Double.parseDouble(text.substring(AT_MOST.length())), text.startsWith(AT_MOST));
-    }
-
     @Override
     public String toString() {
         return isNone() ? "" : (isMax ? AT_MOST : "≥ ") + Digits.rounded(bound, 4);

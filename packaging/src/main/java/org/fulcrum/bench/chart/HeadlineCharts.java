@@ -7,17 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.bench.chart.BarChart.Bar;
+import org.fulcrum.bench.chart.BarChart.Better;
 
-/** The charts of docs/figures.md. That page has the sources of the figures that are not Fulcrum's. */
+/** The charts of docs/benchmarks.md. */
 public final class HeadlineCharts {
     private static final String LAMMPS = "LAMMPS with 500,000 atoms";
     private static final String GROMACS = "GROMACS";
-
-    // The medians that packaging/bench/criu.sh has printed.
-    private static final double CRIU_PAUSE = 0.90;
-    private static final double CRIU_DUMP = 1.46;
-    private static final double CRIU_RESTORE = 0.53;
 
     private final List<StoredRow> rows;
 
@@ -60,122 +57,120 @@ public final class HeadlineCharts {
     }
 
     private BarChart reboot() {
+        StoredRow time = row("reboot", "time until the last node is back");
         return new BarChart(
-                "Reboot of a full Slurm cluster / scontrol reboot ASAP",
-                List.of(
-                        ratio("reboot", "time until the last node is back"),
-                        ratio("reboot", "idle core time, without the reboots"),
-                        other("scontrol reboot ASAP", 1)));
+                "Duration of a rolling reboot of four fully allocated Slurm nodes",
+                Better.LOWER,
+                List.of(value("fulcrum reboot", time), baseline("scontrol reboot ASAP", time)));
     }
 
     private BarChart pauses() {
+        StoredRow idle = row("live", "pause, 1 GiB at rest");
         return new BarChart(
-                "Pause of a move with 1 GiB / time of 1 GiB in one TCP stream",
+                "Pause of a live migration with 1 GiB of data",
+                Better.LOWER,
                 List.of(
-                        ratio("live", "pause, 1 GiB at rest", "process at rest"),
-                        ratio("live", "pause, 1 GiB that changes at 100 MB/s", "process that changes 100 MB/s"),
-                        ratio(
-                                "live",
-                                "pause, job of 4 processes with 1 GiB, changing",
-                                "job of 4 processes that change memory"),
+                        value("idle process", idle),
+                        value("process that writes 100 MB/s", row("live", "pause, 1 GiB that changes at 100 MB/s")),
+                        value(
+                                "job of 4 writing processes",
+                                row("live", "pause, job of 4 processes with 1 GiB, changing")),
+                        value("the same in shared memory", row("live", "the same in shared memory")),
                         files("a scratch file"),
                         files("/dev/shm"),
                         files("an open file in /dev/shm"),
-                        files("a container")));
+                        files("a container"),
+                        baseline("sending 1 GiB over TCP", idle)));
     }
 
     private Bar files(String place) {
-        return ratio("job-files", "pause of a job with 1 GiB in " + place, "job with the data in " + place);
+        return value("job with the data in " + place, row("job-files", "pause of a job with 1 GiB in " + place));
     }
 
     private BarChart checkpoints() {
+        StoredRow write = row("images", "hibernation of 1 GiB");
+        StoredRow read = row("images", "resume of 1 GiB");
         return new BarChart(
-                "Checkpoints of 1 GiB / time of writing or reading a plain file",
+                "Checkpoint and restart of 1 GiB",
+                Better.LOWER,
                 List.of(
-                        ratio("protect", "pause of the first checkpoint of 1 GiB", "pause of a checkpoint"),
-                                other("CRIU: pause of a dump", CRIU_PAUSE),
-                        ratio("images", "hibernation of 1 GiB", "hibernation, encrypted"),
-                                other("CRIU: dump and sync", CRIU_DUMP),
-                        ratio("images", "resume of 1 GiB", "resume, encrypted"), other("CRIU: restore", CRIU_RESTORE)));
+                        value(
+                                "pause of the first checkpoint",
+                                row("protect", "pause of the first checkpoint of 1 GiB")),
+                        value("hibernation, encrypted", write),
+                        baseline("writing a plain file, with fsync", write),
+                        value("resume, encrypted", read),
+                        baseline("reading a plain file, uncached", read)));
     }
 
     private BarChart sweeps() {
         return new BarChart(
-                "Time of twelve jobs that start on one node / baseline",
-                List.of(
-                        ratio("sweep", "mixed jobs, --home best"),
-                        ratio("sweep", "other jobs, --home best"),
-                        ratio("sweep-long", "long jobs, --home best", "jobs of minutes, --home best"),
-                        ratio("sweep", "mixed jobs, jobMoves=all"),
-                        ratio("sweep", "other jobs, jobMoves=all"),
-                        ratio("sweep", "mixed jobs, default policy"),
-                        ratio("sweep", "other jobs, default policy")));
+                "Run time of twelve jobs that start on one of three nodes",
+                Better.LOWER,
+                Stream.of("mixed jobs", "other jobs")
+                        .flatMap(set -> Stream.concat(
+                                Stream.of("--home best", "jobMoves=all", "default policy")
+                                        .map(mode -> value(set + ", " + mode, row("sweep", set + ", " + mode))),
+                                Stream.of(baseline(set + ", GNU parallel", row("sweep", set + ", --home best")))))
+                        .toList());
     }
 
     private BarChart ranksAway() {
         return new BarChart(
-                "Time of an MPI job whose four ranks have moved / time without moves",
-                List.of(
-                        ratio("mpi-away", LAMMPS + ", 4 of 4 ranks moved", LAMMPS),
-                        ratio("mpi-away", GROMACS + ", 4 of 4 ranks moved", GROMACS),
-                        other("paper, Table 1: CG", 77.3 / 72.8),
-                        other("paper, Table 1: MG", 40.1 / 39.3),
-                        other("paper, Table 1: EP", 92.8 / 93.4)));
+                "Run time of an MPI job with four ranks",
+                Better.LOWER,
+                Stream.of(LAMMPS, GROMACS)
+                        .flatMap(program -> {
+                            StoredRow time = row("mpi-away", program + ", 4 of 4 ranks moved");
+                            return Stream.of(
+                                    value(program + ", all ranks migrated", time), baseline("without migration", time));
+                        })
+                        .toList());
     }
 
     private BarChart moveSpeeds() {
         return new BarChart(
-                "Speed of a move, in MB/s",
+                "Migration speed: size of a process / total time of its migration",
+                Better.HIGHER,
                 List.of(
-                        value("latest", "moving 1 GiB", "waiting process of 1 GiB"),
-                        value("mpi-trips", LAMMPS + ", speed of a move", "rank of " + LAMMPS),
-                        value("mpi-trips", GROMACS + ", speed of a move", "rank of " + GROMACS),
-                        other("paper, Table 2: MG, 618 MB", 612.1),
-                        other("paper, Table 2: EP, 17 MB", 283.3)));
+                        value("idle process of 1 GiB", row("latest", "moving 1 GiB")),
+                        value("rank of " + LAMMPS, row("mpi-trips", LAMMPS + ", speed of a move")),
+                        value("rank of " + GROMACS, row("mpi-trips", GROMACS + ", speed of a move")),
+                        new Bar("paper, Table 2: rank of MG, 618 MB", 612.1, "MB/s", BarChart.Source.OTHER),
+                        new Bar("paper, Table 2: rank of EP, 17 MB", 283.3, "MB/s", BarChart.Source.OTHER)));
     }
 
     private BarChart balance() {
+        StoredRow two = row("spread", "uneven job, 2 per core");
+        StoredRow six = row("spread", "uneven job, 6 per core");
+        StoredRow memory = row("pressure", "job short of memory, it moves");
         return new BarChart(
-                "Time with automatic moves / baseline",
+                "Run time with load balancing",
+                Better.LOWER,
                 List.of(
-                        ratio("spread", "uneven job, 2 per core"), other("paper, Table 3", 1079.0 / 1079),
-                        ratio("spread", "uneven job, 6 per core"), other("paper, Table 3", 608.0 / 599),
-                        ratio("pressure", "job short of memory, it moves", "job that is short of memory"),
-                                other("paper, section 4.5", 369.0 / 590)));
+                        value("uneven job, 2 processes per core", two), baseline("optimum", two),
+                        value("uneven job, 6 processes per core", six), baseline("optimum", six),
+                        value("job under memory pressure", memory), baseline("without load balancing", memory)));
     }
 
     private BarChart messages() {
+        StoredRow latency = row("mpi-pairs", name -> name.startsWith("most gained: latency"));
         return new BarChart(
-                "Largest gain of direct messages over messages through the home nodes, as a factor",
-                List.of(
-                        own("latency", 1 / largestGain("latency")), other("paper, Figure 1", 7.5),
-                        own("bandwidth", largestGain("bandwidth")), other("paper, Figure 1", 2.3)));
+                "Messages between migrated ranks: " + latency.name().replace("most gained: ", ""),
+                Better.LOWER,
+                List.of(value("DiCOM", latency), baseline("TCP through the home node", latency)));
     }
 
-    private double largestGain(String figure) {
-        return row("mpi-pairs", name -> name.startsWith("most gained: " + figure))
-                .ratio();
+    private static Bar value(String label, StoredRow row) {
+        return new Bar(label, row.value(), row.unit(), BarChart.Source.FULCRUM);
     }
 
-    private Bar ratio(String file, String name) {
-        return ratio(file, name, name);
+    private static Bar baseline(String label, StoredRow row) {
+        return new Bar(label, row.baseline(), row.unit(), BarChart.Source.OTHER);
     }
 
-    private Bar ratio(String file, String name, String label) {
-        StoredRow row = row(file, name::equals);
-        return new Bar(label, row.ratio(), BarChart.Source.FULCRUM, row.goal());
-    }
-
-    private Bar value(String file, String name, String label) {
-        return own(label, row(file, name::equals).value());
-    }
-
-    private static Bar own(String label, double value) {
-        return new Bar(label, value, BarChart.Source.FULCRUM, Goal.none());
-    }
-
-    private static Bar other(String label, double value) {
-        return new Bar(label, value, BarChart.Source.OTHER, Goal.none());
+    private StoredRow row(String file, String name) {
+        return row(file, name::equals);
     }
 
     private StoredRow row(String file, Predicate<String> hasName) {

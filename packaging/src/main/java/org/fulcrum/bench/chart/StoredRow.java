@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * A row of a result file.
  *
  * @param file name of the file, without its ending
- * @param ratio 0 if the row has no baseline
+ * @param baseline 0 if the row has none
  */
-public record StoredRow(String file, String name, double value, double ratio, Goal goal, boolean isMet) {
+public record StoredRow(String file, String name, String unit, double value, double baseline) {
     /** Returns the directory of the result files. */
     public static Path directoryIn(Path checkout) {
         return checkout.resolve("packaging/bench/results");
@@ -42,9 +42,8 @@ public record StoredRow(String file, String name, double value, double ratio, Go
         return new StoredRow(
                 file,
                 row.get("name").getAsString(),
+                row.get("unit").getAsString(),
                 row.get("value").getAsDouble(),
-                row.has("ratio") ? row.get("ratio").getAsDouble() : 0,
-                Goal.parse(row.get("wanted").getAsString()),
-                row.get("met").getAsBoolean());
+                row.has("baseline") ? row.get("baseline").getAsDouble() : 0);
     }
 }
