@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param notReady what the node waits for before its check; empty if it is ready
  * @param checkOutput the end of what a check that has failed has printed
  * @param forecast null unless the leader has asked for it, and for a node of release 0.3
+ * @param isOutsideSlurm false also for a node of release 0.3
  */
 record Probe(
         String boot,
@@ -28,7 +29,8 @@ record Probe(
         String notReady,
         Check check,
         String checkOutput,
-        @Nullable Forecast forecast) {
+        @Nullable Forecast forecast,
+        boolean isOutsideSlurm) {
     /** The texts of the requests that ask for a forecast, without and with {@code --hibernate}. */
     static final String FOR_MOVING = "move";
 

@@ -132,7 +132,8 @@ final class RebootHost {
                 notReady(),
                 check,
                 checkOutput,
-                forecast.orElse(null));
+                forecast.orElse(null),
+                !slurm.isPresent());
     }
 
     private String lastEnd() {

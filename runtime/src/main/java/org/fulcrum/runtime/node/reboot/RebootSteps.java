@@ -129,9 +129,12 @@ final class RebootSteps {
                 Optional.ofNullable(probes.get(node.name())).filter(fact).isPresent();
         Predicate<RebootPlan.Node> isFreed = node -> node.isPostponed() && reports.test(node, Probe::canBeEmptied);
         Predicate<RebootPlan.Node> isUntried = node -> node.stage() == RebootStage.WAITING;
+        // Without Slurm's queue, a rebooted node opens first, so that it can take the jobs of the next node.
+        Predicate<RebootPlan.Node> opensFirst =
+                node -> node.stage() == RebootStage.OPENING && reports.test(node, Probe::isOutsideSlurm);
         long free = plan.atOnce()
                 - nodes.stream()
-                        .filter(node -> OUT_OF_SERVICE.contains(node.stage()) && !node.isPostponed())
+                        .filter(opensFirst.or(node -> OUT_OF_SERVICE.contains(node.stage()) && !node.isPostponed()))
                         .count();
         free -= change(nodes, isFreed, free, RebootStage.CLOSING);
         free -= change(nodes, isUntried, free, RebootStage.CLOSING);
@@ -141,7 +144,7 @@ final class RebootSteps {
         long wanted = nodes.stream().filter(isFreed.or(isUntried)).count()
                 - free
                 - nodes.stream()
-                        .filter(node -> node.stage() == RebootStage.REOPENING)
+                        .filter(opensFirst.or(node -> node.stage() == RebootStage.REOPENING))
                         .count();
         boolean isUrgent = free < 0 || nodes.stream().anyMatch(isUntried);
         long unusedCount = change(
@@ -197,8 +200,9 @@ final class RebootSteps {
             case REBOOTING -> reboot(node, probe);
             case CHECKING -> check(node, probe);
             case OPENING -> {
-                boolean hasFollower =
-                        !plan.hibernates() && plan.count(RebootStage.CLOSING) + plan.count(RebootStage.EMPTYING) > 0;
+                boolean hasFollower = !probe.isOutsideSlurm()
+                        && !plan.hibernates()
+                        && plan.count(RebootStage.CLOSING) + plan.count(RebootStage.EMPTYING) > 0;
                 yield hasFollower
                                 && nowMillis - node.sinceMillis()
                                         < (plan.count(RebootStage.CLOSING) > 0

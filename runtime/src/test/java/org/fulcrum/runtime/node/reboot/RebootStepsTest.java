@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.reboot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -49,6 +50,7 @@ class RebootStepsTest {
         private boolean isDrained;
         private boolean storesJobs;
         private boolean hasForecast = true;
+        private boolean isOutsideSlurm;
         private boolean isHealthy = true;
         private Probe.Check check = Probe.Check.NOT_RUN;
 
@@ -77,7 +79,8 @@ class RebootStepsTest {
                                             .filter(need -> !need.underWay())
                                             .toList(),
                                     storesJobs)
-                            : null);
+                            : null,
+                    isOutsideSlurm);
         }
     }
 
@@ -152,6 +155,7 @@ class RebootStepsTest {
         maxClosed = 0;
         plan = start(atOnce, "n1", "n2", "n3", "n4", "n5");
         machines.values().forEach(machine -> machine.hasForecast = random.nextInt(5) > 0);
+        machines.values().forEach(machine -> machine.isOutsideSlurm = random.nextBoolean());
         for (int round = 0; round < 4; round++) {
             machines.values().forEach(machine -> machine.hasStuckJob = random.nextInt(4) > 0);
             run(random.nextInt(60), () -> random.nextInt(3) == 0);
@@ -262,5 +266,18 @@ class RebootStepsTest {
                 .mapToObj(i -> "rack" + i / 40 + "-node" + i + ".cluster.example.org")
                 .toArray(String[]::new);
         assertTrue(PackedJson.pack(start(1, names).summary()).length() < WireCodec.MAX_BYTES / 2);
+    }
+
+    @Test
+    void rebootedNodeOutsideSlurmOpensBeforeTheNextOneDrains() {
+        plan = RebootPlan.of(new RebootOrder(List.of("n1", "n2"), 1, false, ""), "n1", "root", nowMillis);
+        machines.values().forEach(machine -> machine.isOutsideSlurm = true);
+
+        for (int second = 0; second < 60; second++) {
+            run(1);
+            assertFalse(machine("n1").isDrained && machine("n2").isDrained, this::stages);
+        }
+
+        assertEquals("DONE DONE", stages());
     }
 }
