@@ -86,19 +86,19 @@ static void usage(FILE *to)
 	      "Runs a program so that Fulcrum can move it to another node.\n\n"
 	      "  --portable     allow only instructions that all nodes support, by environment\n"
 	      "                 variables; the default if the nodes differ\n"
-	      "  --native       allow all instructions of this processor\n"
+	      "  --native       allow all instructions of this CPU\n"
 	      "  --best         move the program to the best node as soon as it is loaded\n"
 	      "  --home best    make a remote start: the best node becomes the home;\n"
 	      "                 for scripts and make; needs a shared working directory\n"
 	      "  --home here    start the program on this node, also with run.home=best\n"
-	      "  --nodes LIST|N give the job a part on each of these nodes, or on the N best;\n"
-	      "                 mpirun and ssh reach the parts, and each part can move\n"
-	      "  --protect TIME write a checkpoint at this interval, such as 10m; if its node\n"
-	      "                 dies, the job and its files continue from the last one\n"
+	      "  --nodes LIST|N start a multi-node job on these nodes, or on the N best; also -N.\n"
+	      "                 mpirun and ssh reach its nodes, and it can leave each of them\n"
+	      "  --protect TIME write a checkpoint at this interval, such as 10m or 00:10:00; if its\n"
+	      "                 node dies, the job and its files continue from the last one\n"
 	      "  --protect-except PATH  leave this file or directory as it is at a restart\n"
-	      "  --name NAME    show the job with this name in 'fulcrum jobs'\n"
+	      "  --name NAME    show the job with this name in 'fulcrum jobs'; also -J\n"
 	      "  --no-auto      move the program only on request\n"
-	      "  --other-clusters  allow automatic moves to other sites\n"
+	      "  --other-clusters  let load balancing use other clusters\n"
 	      "  --or-else-run  run the program even if no node manages it\n"
 	      "  --if-possible  the same, but wait at most 3 s for the node, and print no message\n"
 	      "  --help, --version\n\n"
@@ -329,8 +329,8 @@ static int parse(int argc, char **argv, struct options *options)
 					      {"native", no_argument, NULL, 'n'},
 					      {"best", no_argument, NULL, 'b'},
 					      {"home", required_argument, NULL, 'm'},
-					      {"name", required_argument, NULL, 'j'},
-					      {"nodes", required_argument, NULL, 'l'},
+					      {"name", required_argument, NULL, 'J'},
+					      {"nodes", required_argument, NULL, 'N'},
 					      {"protect", required_argument, NULL, 't'},
 					      {"protect-except", required_argument, NULL, 'x'},
 					      {"no-auto", no_argument, NULL, 'a'},
@@ -344,7 +344,7 @@ static int parse(int argc, char **argv, struct options *options)
 	int option;
 
 	/* '+' stops at the first word that is not an option. All words from there on belong to the program. */
-	while ((option = getopt_long(argc, argv, "+h", long_options, NULL)) != -1) {
+	while ((option = getopt_long(argc, argv, "+hJ:N:", long_options, NULL)) != -1) {
 		switch (option) {
 		case 'p':
 			options->cpu = "portable";
@@ -363,10 +363,10 @@ static int parse(int argc, char **argv, struct options *options)
 				exit(EXIT_USAGE);
 			}
 			break;
-		case 'j':
+		case 'J':
 			options->name = checked_text("--name", optarg, MAX_NAME_BYTES);
 			break;
-		case 'l':
+		case 'N':
 			options->nodes = checked_text("--nodes", optarg, MAX_NODES_BYTES);
 			break;
 		case 't':

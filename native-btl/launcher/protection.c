@@ -50,8 +50,9 @@ const char *protection_read_variables(void)
 
 	if (*time == '\0')
 		return NULL;
-	/* The node checks the rest. */
-	if (strlen(time) > MAX_TIME_BYTES || time[strspn(time, "0123456789. abcdefghijklmnopqrstuvwxyzDHMS")] != '\0') {
+	/* The daemon reads the time. These characters need no escapes in JSON. */
+	if (strlen(time) > MAX_TIME_BYTES ||
+	    time[strspn(time, "0123456789.:- abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")] != '\0') {
 		warnx("the job starts, but it is unprotected: FULCRUM_PROTECT must be a time such as 10m");
 		return NULL;
 	}

@@ -31,7 +31,7 @@ static void usage(FILE *to)
 	      "  --nodes LIST|N start the ranks on these nodes, or on the N best, in a job network;\n"
 	      "                 the job can then give up each of its nodes\n"
 	      "  --no-auto      move ranks only on request\n"
-	      "  --other-clusters  allow automatic moves to other sites\n"
+	      "  --other-clusters  let load balancing use other clusters\n"
 	      "  --portable, --native\n"
 	      "                 allow only instructions that all nodes support, or all instructions\n"
 	      "  --or-else-run  run ranks even if no node manages them\n"

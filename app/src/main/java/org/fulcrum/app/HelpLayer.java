@@ -85,9 +85,9 @@ final class HelpLayer extends ModalLayer {
         add(grid, new FontIcon(Feather.LOCK), "the node is cordoned, and takes no programs");
         add(grid, new FontIcon(Feather.CLOCK), "age of the information; a card fades after 5 s");
         add(grid, new FontIcon(Feather.WIFI_OFF), "no news for 20 s");
-        add(grid, swatch("tile-used"), "blue: the node has free processors");
-        add(grid, swatch("tile-busy"), "yellow: programs want 85 % of the processors");
-        add(grid, swatch("tile-crowded"), "red: programs wait for processors or memory");
+        add(grid, swatch("tile-used"), "blue: the node has free CPUs");
+        add(grid, swatch("tile-busy"), "yellow: programs want 85 % of the CPUs");
+        add(grid, swatch("tile-crowded"), "red: programs wait for CPUs or memory");
         add(grid, swatch("tile-silent"), "dark grey: the node is silent");
         add(grid, swatch("tile-off"), "pale grey: the node is off for maintenance");
         add(grid, swatch("tile-dead"), "black or white edge: the node has died");

@@ -1,5 +1,6 @@
 package org.fulcrum.app;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
@@ -60,8 +61,8 @@ record ReconnectingJobs(ReconnectingConnection connections) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
-        return connections.ask(connection -> connection.jobs().planDrain(node, hibernates));
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder) {
+        return connections.ask(connection -> connection.jobs().planDrain(node, hibernates, rebootOrder));
     }
 
     @Override

@@ -75,7 +75,7 @@ class FulcrumSlurmTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10m, no node at", "1:00, must be a time"})
+    @CsvSource({"10m, no node at", "1-00:10:00, no node at", "10 MIN, no node at", "1/h, must be a time"})
     void scriptThatCannotBeProtectedRunsWithAWarning(String interval, String cause) throws Exception {
         try (FakeNode node = new FakeNode(directory)) {
             FakeNode.Run run = runBatch(node, "FULCRUM_PROTECT=" + interval, "grep SigBlk /proc/self/status; exit 7");

@@ -106,6 +106,37 @@ class SelectionTest {
     }
 
     @Test
+    void verbsFindAJobByItsName() {
+        lab.exec(
+                        "n1",
+                        "sh",
+                        "-c",
+                        "cd /; setsid -f fulcrum run --no-auto -J typed -- sleep 903 </dev/null >/dev/null 2>&1")
+                .requireSuccess();
+        try {
+            awaitRows("ps --name typed -o command=", "sleep 903");
+            for (String command : List.of("migrate typed n3", "hibernate typed", "kill typed", "drain all")) {
+                run(command + " --dry-run").requireSuccess();
+            }
+            assertEquals(List.of("running n1"), rows("jobs typed -o state,home --no-headers"));
+            assertEquals(2, run("kill typed mistyped").status());
+            assertEquals(2, run("kill all").status());
+            run("class typed overdue").requireSuccess();
+            awaitRows("ps typed -o class=", "overdue");
+
+            run("migrate typed N2").requireSuccess();
+            assertEquals(List.of("n2"), rows("jobs typed -o home="));
+            run("hibernate --job typed").requireSuccess();
+            assertEquals(List.of("typed"), rows("jobs typed --state hibernated -o name="));
+            run("resume typed --node N3").requireSuccess();
+            assertEquals(List.of("n3"), rows("jobs typed -o home="));
+        } finally {
+            run("kill -9 typed");
+        }
+        assertEquals(137, run("wait typed --timeout 1:00").status());
+    }
+
+    @Test
     void nodesAreNamedByListsAndAddresses() {
         String address = rows("nodes n3 -o address=").getFirst().replaceFirst(":.*", "");
         try {
@@ -115,6 +146,8 @@ class SelectionTest {
                             .size());
             awaitRows("nodes --state drained --sort -name -o name=", "n3", "n2");
             assertTrue(rows("status").contains("nodes 2 drained, 1 open"));
+            assertEquals(List.of("n1", "n2", "n3"), rows("nodes ALL --sort name -o name="));
+            assertEquals(run("reboot --status").text(), run("reboot status").text());
             assertEquals(3, run("cordon n[3-4]").status());
             assertTrue(run("nodes -o nmae").errors().contains("unknown column"));
             assertEquals(
@@ -123,7 +156,7 @@ class SelectionTest {
                             .filter(line -> line.startsWith("fulcrum top on"))
                             .count());
         } finally {
-            run("undrain n[1-3]").requireSuccess();
+            run("undrain all").requireSuccess();
         }
     }
 }

@@ -175,7 +175,7 @@ public final class ScriptedJobs implements Jobs {
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder) {
         return ask("plan " + node + (hibernates ? " hibernate" : ""), SwitchOffPlan.class);
     }
 

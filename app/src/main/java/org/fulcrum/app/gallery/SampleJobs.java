@@ -154,7 +154,7 @@ final class SampleJobs implements Jobs {
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder) {
         List<SwitchOffPlan.Step> steps = byHome.getOrDefault(node, List.of()).stream()
                 .map(job -> new SwitchOffPlan.Step(
                         job.key().id(),

@@ -102,7 +102,7 @@ class JobsAtDeskTest {
             console.press(pool);
             console.read("#open-job-facts", "home n1");
             console.drag(pool, "#card-n2");
-            console.read(".verdict-effect", "The whole job gets n2 as its new home. n1 is then no longer needed");
+            console.read(".verdict-effect", "The whole job migrates to n2. n1 is then no longer needed");
 
             console.drop();
             console.see("#card-n2 " + pool);
@@ -230,7 +230,7 @@ class JobsAtDeskTest {
             }
             shot.run();
             console.drag(dragged, "#card-n3");
-            console.read(".verdict-effect", "The whole job gets n3 as its new home");
+            console.read(".verdict-effect", "The whole job migrates to n3");
             shot.run();
             console.drop();
             console.see("#card-n3 " + dragged);
@@ -267,7 +267,7 @@ class JobsAtDeskTest {
             for (Runnable cancel :
                     List.<Runnable>of(() -> console.press("#cancel-" + chip), () -> console.shortcut("Z"))) {
                 console.drag("#" + chip, "#card-n2");
-                console.read(".verdict-effect", "The whole job gets n2 as its new home");
+                console.read(".verdict-effect", "The whole job migrates to n2");
                 console.drop();
                 console.read("#" + chip + " .chip-note", "s left");
                 console.pictures("large-move");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
         disabledReason = "these tests read the files of cgroup v1")
 class SlurmProtectionTest extends SlurmSite {
 
-    private static final String PROTECT = "--export ALL,FULCRUM_PROTECT=1h ";
+    private static final String PROTECT = "--export ALL,FULCRUM_PROTECT=01:00:00 ";
 
     /** Step N waits for the file goN, which the job does not change. */
     private static final String STEPS = "trap 'echo term >>traps; exit 3' TERM; echo 0 >sum; touch ready; "
@@ -288,7 +288,7 @@ class SlurmProtectionTest extends SlurmSite {
                 "1h | --open-mode truncate | would truncate its output",
                 "1h,FULCRUM_NETWORK=on | | it has a job network",
                 "10 | | take a time from 1s to 30d",
-                "1:00 | | must be a time such as 10m",
+                "1/h | | must be a time such as 10m",
                 "1h,FULCRUM_PROTECT_EXCEPT=log:/no/log | | has /no/log, whose directory"
             })
     void outputNamesWhyAJobIsUnprotected(String value, @Nullable String options, String cause) throws IOException {

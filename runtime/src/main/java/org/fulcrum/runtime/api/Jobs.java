@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.api;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
@@ -60,8 +61,11 @@ public interface Jobs {
     /** Sends a signal to the processes of a job, and returns their number. */
     CompletableFuture<Integer> signal(JobKey job, int signal);
 
-    /** Returns the preview of {@link #drain}. Requires the role operator. */
-    CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates);
+    /**
+     * Returns the preview of {@link #drain}. {@code rebootOrder} has the nodes of a planned rolling reboot, or is
+     * empty. Requires the role operator.
+     */
+    CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder);
 
     /**
      * Orders a node to send its guests away, and to give its jobs new homes. Requires the role operator.

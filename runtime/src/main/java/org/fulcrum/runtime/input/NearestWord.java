@@ -14,11 +14,20 @@ public final class NearestWord {
     private NearestWord() {}
 
     /**
-     * Returns the choice with the fewest edits, in any letter case. At most a third of its letters may differ. If there
-     * is none, returns the first choice that begins with the typed word.
+     * Returns the shortest choice that begins with the typed word, in any letter case. If there is none, returns the
+     * choice with the fewest edits. At most a third of its letters may differ.
      */
     public static Optional<String> among(Collection<String> choices, String typed) {
         String word = typed.toLowerCase(Locale.ROOT);
+        return choices.stream()
+                .sorted()
+                .filter(choice -> word.length() >= MIN_PREFIX_CHARS
+                        && choice.toLowerCase(Locale.ROOT).startsWith(word))
+                .min(Comparator.comparingInt(String::length))
+                .or(() -> withFewestEdits(choices, word));
+    }
+
+    private static Optional<String> withFewestEdits(Collection<String> choices, String word) {
         ToIntFunction<String> distance = choice -> edits(choice.toLowerCase(Locale.ROOT), word);
         return choices.stream()
                 .sorted()
@@ -27,12 +36,7 @@ public final class NearestWord {
                 // n2 is another node than n1, and no typing error.
                 .filter(choice ->
                         choice.equalsIgnoreCase(word) || !withoutDigits(choice).equalsIgnoreCase(withoutDigits(word)))
-                .min(Comparator.comparingInt(distance))
-                .or(() -> choices.stream()
-                        .sorted()
-                        .filter(choice -> word.length() >= MIN_PREFIX_CHARS
-                                && choice.toLowerCase(Locale.ROOT).startsWith(word))
-                        .findFirst());
+                .min(Comparator.comparingInt(distance));
     }
 
     /** Returns the end of an error: the nearest choice, or else all choices. {@code plural} names the choices. */

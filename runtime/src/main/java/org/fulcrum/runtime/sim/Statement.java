@@ -1,10 +1,12 @@
 package org.fulcrum.runtime.sim;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -194,6 +196,10 @@ final class Statement {
     /** The unit {@code m} means minutes, or with {@code prefersSize} mebibytes. */
     private Factor factor(String text, String name, boolean prefersSize) throws InvalidLineException {
         String unit = text.replaceFirst("^[^A-Za-z%]*", "");
+        Optional<Duration> slurmTime = unit.isEmpty() ? Durations.parse(text) : Optional.empty();
+        if (slurmTime.isPresent()) {
+            return new Factor((double) slurmTime.get().toSeconds(), Dimension.TIME);
+        }
         double number;
         try {
             number = Double.parseDouble(text.substring(0, text.length() - unit.length()));

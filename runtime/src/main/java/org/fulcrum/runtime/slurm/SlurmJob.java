@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.input.Durations;
 import org.fulcrum.runtime.input.NodeList;
 
 /**
@@ -177,8 +178,9 @@ public record SlurmJob(
                 field -> values.getOrDefault(field, "").strip().replaceFirst("^(\\(null\\)|N/A)$", "");
         ToLongFunction<String> number =
                 field -> text.apply(field).matches("-?\\d{1,18}") ? Long.parseLong(text.apply(field)) : 0;
-        ToLongFunction<String> minutes = field ->
-                SlurmTime.parse(text.apply(field)).map(Duration::toMinutes).orElse(0L);
+        ToLongFunction<String> minutes = field -> Durations.parseMinutes(text.apply(field))
+                .map(Duration::toMinutes)
+                .orElse(0L);
         String task = text.apply("ArrayTaskID").replaceFirst("%.*", "");
         String arrayId = task.isEmpty() ? "" : text.apply("ArrayJobID");
         return new SlurmJob(

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.input.Durations;
 import org.fulcrum.runtime.input.NodeList;
 import org.fulcrum.runtime.linux.proc.KernelText;
 
@@ -68,7 +69,7 @@ public record SlurmQueue(List<Entry> allocated, Map<Integer, Long> waitingByUser
                                 fields[4].toLowerCase(Locale.ROOT),
                                 NodeList.expand(fields[5]),
                                 (int) number(fields[6]),
-                                SlurmTime.parse(fields[7]).isPresent() ? number(fields[8]) : 0,
+                                Durations.parseMinutes(fields[7]).isPresent() ? number(fields[8]) : 0,
                                 PlainText.shortened(fields[9], MAX_NAME_CHARS)));
                     }
                 });

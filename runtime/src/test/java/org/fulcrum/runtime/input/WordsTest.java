@@ -52,6 +52,13 @@ class WordsTest {
         "1h30m, 5400000",
         "2 days, 172800000",
         "90, 90000",
+        "10:00, 600000",
+        "00:10:00, 600000",
+        "1-12, 129600000",
+        "1-00:01, 86460000",
+        "1-00:00:01, 86401000",
+        "1:2:3:4,",
+        "10:,",
         "5 parsecs,",
         "m,",
         "-1s,"
@@ -61,8 +68,17 @@ class WordsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"migrat, migrate", "sp, ps", "MIG, migrate", "frobnicate,", "n2,"})
+    @CsvSource({
+        "migrat, migrate",
+        "sp, ps",
+        "MIG, migrate",
+        "frobnicate,",
+        "n2,",
+        "checkpoint.dir, checkpoint.directory"
+    })
     void nearestWordIsFound(String typed, @Nullable String meant) {
-        assertEquals(Optional.ofNullable(meant), NearestWord.among(List.of("migrate", "ps", "n1"), typed));
+        assertEquals(
+                Optional.ofNullable(meant),
+                NearestWord.among(List.of("migrate", "ps", "n1", "checkpoint.key", "checkpoint.directory"), typed));
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.input.Durations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,7 +156,7 @@ class SlurmTextTest {
         "1-00:00:01, PT24H1S"
     })
     void timesAreReadAsSlurmReadsThem(String text, Duration time) {
-        assertEquals(Optional.of(time), SlurmTime.parse(text));
+        assertEquals(Optional.of(time), Durations.parseMinutes(text));
     }
 
     @ParameterizedTest

@@ -173,12 +173,12 @@ public final class ActivityModel {
             return (activity.to().equals(MoveCost.STORAGE) ? "hibernation; " : "resume; ") + state;
         }
         if (activity.job().isPresent()) {
-            return "new home; " + state;
+            return "live migration; " + state;
         }
         if (activity.reason().isEmpty()) {
             return state;
         }
-        String cause = activity.askedBy().isEmpty() ? "; automatic move: the program " : "; the program ";
+        String cause = activity.askedBy().isEmpty() ? "; load balancing: the program " : "; the program ";
         return state + cause + ReasonText.of(activity.reason());
     }
 }

@@ -16,8 +16,8 @@ public final class ReasonText {
     /** Returns a reason without the terms of the balancing model. Unknown reasons stay as they are. */
     public static String of(String reason) {
         String text = COST.matcher(reason).replaceAll("");
-        text = PACE.matcher(text).replaceAll("expected speed $1 here, $2 there (1 is a reference processor)");
-        text = LOAD.matcher(text).replaceAll("$1 of $2 processors wanted, speed $3");
+        text = PACE.matcher(text).replaceAll("expected speed $1 here, $2 there (1 is a reference CPU)");
+        text = LOAD.matcher(text).replaceAll("$1 of $2 CPUs wanted, speed $3");
         text = PROCESS.matcher(text).replaceAll(word -> word.group(1) == null ? "program" : "programs");
         return NodeWords.of(text.replace("the move costs", "the move takes"));
     }

@@ -230,7 +230,7 @@ public final class JobPage extends ModalLayer {
                                                 .orElse(job.total().residentBytes()))),
                         PlainText.of(report.command())));
         showProtection(report.checkpoints(), cluster.snapshot().takenAt());
-        obstacle.setText((job.isStored() ? "Note: " : "Cannot get a new home: ") + NodeWords.of(report.obstacle()));
+        obstacle.setText((job.isStored() ? "Note: " : "Cannot migrate: ") + NodeWords.of(report.obstacle()));
         obstacle.setVisible(!report.obstacle().isEmpty() && !job.hasEnded());
         warnings.setText("A move may change its result: " + String.join("; ", NodeWords.condensed(report.warnings())));
         warnings.setVisible(!report.warnings().isEmpty() && !job.hasEnded());

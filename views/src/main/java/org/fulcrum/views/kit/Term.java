@@ -6,14 +6,11 @@ import javafx.scene.control.Label;
  * The words on the map that a newcomer cannot guess. The map explains them under the pointer, and the help lists them.
  */
 public enum Term {
-    WANTED("Wanted", "the processors that the node's programs would use now. Beyond the mark, programs wait."),
+    WANTED("Wanted", "the CPUs that the node's programs would use now. Beyond the mark, programs wait."),
     MEMORY("Memory", "the memory in use. Caches that the kernel can free do not count."),
     PRESSURE(
-            "Pressure",
-            "the part of the last 10 s in which a program has waited for a processor, for memory or for a disk."),
-    SPEED(
-            "speed",
-            "how fast one processor is. The reference core has 1.00; with 2.00, a program computes twice as fast."),
+            "Pressure", "the part of the last 10 s in which a program has waited for a CPU, for memory or for a disk."),
+    SPEED("speed", "how fast one CPU is. The reference core has 1.00; with 2.00, a program computes twice as fast."),
     GUESTS("guests", "programs that run on this node, but have another node as their home."),
     SLURM("Slurm", "the node's state in Slurm, and what Slurm has allocated. The pale part of each bar is allocated.");
 

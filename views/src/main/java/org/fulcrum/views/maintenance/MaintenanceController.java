@@ -99,7 +99,7 @@ public final class MaintenanceController extends PlanController {
             model.plan(Optional.empty());
             deliver(
                     operator.jobs()
-                            .planDrain(node, model.hibernates())
+                            .planDrain(node, model.hibernates(), List.of())
                             .thenCombine(operator.drainPlan(node), MaintenanceModel.Plan::new),
                     plan -> model.plan(Optional.of(plan)),
                     model::planFailed);

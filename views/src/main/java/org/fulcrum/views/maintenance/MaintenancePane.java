@@ -36,7 +36,7 @@ public final class MaintenancePane {
         DRAIN(
                 "Send programs away",
                 "Programs run elsewhere, but their jobs keep their home here. The machine must stay on."),
-        SWITCH_OFF("Switch off", "Jobs get new homes, and guests leave. Then you can switch the machine off."),
+        SWITCH_OFF("Switch off", "Jobs migrate to other nodes, and guests leave. Then you can switch the machine off."),
         REBOOT(
                 "Reboot",
                 "Each node is emptied, rebooted, checked and opened again. Ctrl and a click on the map select several nodes.");

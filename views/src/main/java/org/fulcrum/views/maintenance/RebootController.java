@@ -66,7 +66,7 @@ final class RebootController extends PlanController {
     private void requestPlan(String node) {
         ask(
                 "plan " + node,
-                () -> operator.jobs().planDrain(node, model.hibernates()),
+                () -> operator.jobs().planDrain(node, model.hibernates(), model.nodes()),
                 plan -> model.planReceived(node, plan),
                 why -> model.planFailed(node, why));
     }

@@ -255,7 +255,7 @@ final class RebootModel extends PlanModel {
         String stop = PlainText.of(reboot.stop());
         return switch (stage()) {
             case PLANNING ->
-                "Each plan assumes that the other nodes are as they are now. The reboot continues without this console.";
+                "Each plan assumes that the previous node is idle, and the others as they are now. The reboot continues without this console.";
             case RUNNING ->
                 done + ". " + (stop.isEmpty() ? "" : "It stops after the present nodes: " + stop + ". ")
                         + expectedEnd();

@@ -92,7 +92,7 @@ final class JobMenu extends MapMenu<JobChip> {
         List<MenuItem> items = new ArrayList<>(List.of(
                 item(
                         "job-move",
-                        job.hasParts() ? "Give this part a new home…" : "Give it a new home…",
+                        job.hasParts() ? "Migrate this part…" : "Migrate…",
                         KeyCode.M,
                         () -> commands.jobs().chooseHome(id)),
                 item(

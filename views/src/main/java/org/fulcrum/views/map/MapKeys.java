@@ -121,10 +121,7 @@ final class MapKeys {
                 home));
         Optional<JobEntry> job = model.jobOf(keys.getFirst()).filter(_ -> keys.size() == 1);
         job.ifPresent(own -> items.add(MapMenu.item(
-                "chip-job",
-                "Give its job a new home…",
-                KeyCode.J,
-                () -> commands.jobs().chooseHome(own.id()))));
+                "chip-job", "Migrate its job…", KeyCode.J, () -> commands.jobs().chooseHome(own.id()))));
         if (keys.stream().anyMatch(model::isMoving)) {
             items.add(MapMenu.item("chip-cancel", "Cancel the move", KeyCode.C, () -> cancel(keys)));
         }

@@ -90,8 +90,7 @@ final class OpenJobPanel extends VBox {
                         Formats.bytes(job.total().residentBytes()),
                         job.job().obstacle().isEmpty()
                                 ? ""
-                                : ". Cannot get a new home: "
-                                        + NodeWords.of(job.job().obstacle())));
+                                : ". Cannot migrate: " + NodeWords.of(job.job().obstacle())));
         page.setText(unlisted > 0 ? "and " + unlisted + " more on its page" : "Page of the job");
         return job.processes().stream()
                 .sorted(Comparator.comparingInt((ProcessSnapshot process) -> jobs.rank(process.key()))

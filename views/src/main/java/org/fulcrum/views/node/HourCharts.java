@@ -36,7 +36,7 @@ final class HourCharts extends HBox {
 
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("HH:mm", Locale.ENGLISH);
 
-    private final Chart processors = new Chart("node-processors", "Processors");
+    private final Chart processors = new Chart("node-processors", "CPUs");
     private final Chart memory = new Chart("node-memory", "Memory");
     private final Chart stalls = new Chart("node-stalls", "Waiting for memory");
     private final ZoneId zone;

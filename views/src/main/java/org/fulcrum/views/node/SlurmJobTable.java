@@ -32,7 +32,7 @@ final class SlurmJobTable extends StackPane {
     SlurmJobTable(Jobs jobs, Executor fxThread) {
         this.jobs = jobs;
         this.fxThread = fxThread;
-        table.setAccessibleText("jobs of Slurm on the node");
+        table.setAccessibleText("Slurm jobs on the node");
         table.setPlaceholder(Controls.label("placeholder-text", "Slurm has no job here that you may see"));
         table.addWideColumn("Job", 110, SlurmText::name);
         table.addColumn("User", 66, job -> PlainText.of(job.user()));

@@ -90,7 +90,7 @@ final class Figures {
                         ClusterSample::nodes),
                 new Figure(
                         "processors",
-                        "Processors wanted",
+                        "CPUs wanted",
                         number(demand),
                         "of " + number(cpus),
                         false,

@@ -30,7 +30,7 @@ final class DiagnosisPanel extends ScrollPane {
     private final Label answer = wrapping("diagnosis-answer");
     private final Button move = new Button();
     private final Bar computing = new Bar("Computing", "computing");
-    private final Bar processorWait = new Bar("Waiting for a processor", "waiting");
+    private final Bar processorWait = new Bar("Waiting for a CPU", "waiting");
     private final Bar homeWait = new Bar("Waiting for the home node", "waiting");
     private final Bar memoryWait = new Bar("Node waiting for memory", "stalled");
     private final VBox bars = new VBox(7, computing, processorWait, homeWait, memoryWait);
@@ -157,7 +157,7 @@ final class DiagnosisPanel extends ScrollPane {
                 ? "The job has " + job.state().replaceFirst("^(lost|merged)", "been $1") + "."
                 : String.format(
                         Locale.ROOT,
-                        "Its %s want %.2f processors, and get %.2f. Select a process to see what it waits for.",
+                        "Its %s want %.2f CPUs, and get %.2f. Select a process to see what it waits for.",
                         Formats.quantity(job.wholeMemberCount(), "process", "processes"),
                         job.total().demand(),
                         job.total().cpuPercent() / 100);

@@ -52,7 +52,7 @@ record SpeedDiagnosis(
         double wants = wants(program);
         double home = program.calls().waitPerSecond();
         double whole = Math.max(1, wants + home);
-        String text = String.format(Locale.ROOT, "wants %.2f processors, gets %.2f", wants, gets);
+        String text = String.format(Locale.ROOT, "wants %.2f CPUs, gets %.2f", wants, gets);
         NodeSnapshot here = cluster.node(program.node()).orElse(null);
         Optional<NodeSnapshot> better = Optional.empty();
         if (here != null) {
@@ -113,8 +113,8 @@ record SpeedDiagnosis(
                     + here.name();
         }
         return wants(program) > here.cpuCount()
-                ? String.format(Locale.ROOT, "%s has only %.2f processors", here.name(), here.cpuCount())
-                : "other work on the machine of " + here.name() + " uses the processors";
+                ? String.format(Locale.ROOT, "%s has only %.2f CPUs", here.name(), here.cpuCount())
+                : "other work on the machine of " + here.name() + " uses the CPUs";
     }
 
     private static Optional<NodeSnapshot> betterNode(
@@ -176,8 +176,7 @@ record SpeedDiagnosis(
         String text = String.format(
                 Locale.ROOT, "on %s it would get %.2f", node.name(), wants(program) * share(program, node));
         if (speedRatio(here, node) >= MIN_ADVANTAGE) {
-            return text
-                    + String.format(Locale.ROOT, ", on processors that are %.1f times as fast", speedRatio(here, node));
+            return text + String.format(Locale.ROOT, ", on CPUs that are %.1f times as fast", speedRatio(here, node));
         }
         return stall(here) >= NOTICEABLE && stall(node) < NOTICEABLE ? text + " and enough memory" : text;
     }

@@ -39,7 +39,7 @@ class ActivityModelTest {
     void anAutomaticMoveShowsItsCause() {
         ActivityModel.Row row = row(ended("leaves a crowded node: pace 0.35 -> 0.90"));
         assertEquals(
-                "moved: 96.0 MiB in 412 ms, frozen 38.5 ms; automatic move: the program leaves a crowded node:"
+                "moved: 96.0 MiB in 412 ms, frozen 38.5 ms; load balancing: the program leaves a crowded node:"
                         + " pace 0.35 -> 0.90",
                 row.detail());
     }

@@ -102,11 +102,11 @@ class DecisionsModelTest {
     @Test
     void reasonsUseTheWordsOfAdministrators() {
         assertEquals(
-                "expected speed 0.52 here, 0.97 there (1 is a reference processor); assumed error of loads 5 %",
+                "expected speed 0.52 here, 0.97 there (1 is a reference CPU); assumed error of loads 5 %",
                 ReasonText.of(
                         "marginal cost 4.2 here, 1.31 there; pace 0.52 here, 0.97 there; assumed error of loads 5 %"));
         assertEquals(
-                "n1: 3.00 of 2 processors wanted, speed 0.90, memory 9 %",
+                "n1: 3.00 of 2 CPUs wanted, speed 0.90, memory 9 %",
                 ReasonText.of("n1: demand 3.00 on 2 x 0.90, memory 9 %"));
     }
 

@@ -32,9 +32,7 @@ class SpeedDiagnosisTest {
     void aCrowdedProgramIsSentToTheLeastBusyNode() {
         SpeedDiagnosis diagnosis =
                 SpeedDiagnosis.of(crowdedWith(node("n7", 3), node("n8", 2)), CROWDED, Optional.empty());
-        assertEquals(
-                "wants 1.00 processors, gets 0.19: three programs share n10; on n8 it would get 0.33",
-                diagnosis.text());
+        assertEquals("wants 1.00 CPUs, gets 0.19: three programs share n10; on n8 it would get 0.33", diagnosis.text());
         assertEquals(0.19, diagnosis.computing(), 1e-9);
         assertEquals(0.81, diagnosis.processorWait(), 1e-9);
     }
@@ -72,7 +70,7 @@ class SpeedDiagnosisTest {
         ProcessSnapshot program = Samples.working("n1", 1, "n2", 100, 1);
         SpeedDiagnosis diagnosis = SpeedDiagnosis.of(new ClusterBuilder().index(), program, Optional.empty());
         assertEquals(
-                "wants 1.00 processors, gets 1.00: it waits for its home node n1 50 % of the time; at home on n1 it"
+                "wants 1.00 CPUs, gets 1.00: it waits for its home node n1 50 % of the time; at home on n1 it"
                         + " would run about 2.0 times as fast",
                 diagnosis.text());
     }
@@ -84,11 +82,11 @@ class SpeedDiagnosisTest {
                 .nodes(node("n1", 1).memoryStall(0.31).build(), node("n2", 0).build())
                 .index();
         assertEquals(
-                "wants 1.00 processors, gets 1.00: n1 waits for memory 31 % of the time; on n2 it would get 1.00 and"
+                "wants 1.00 CPUs, gets 1.00: n1 waits for memory 31 % of the time; on n2 it would get 1.00 and"
                         + " enough memory",
                 SpeedDiagnosis.of(stalled, program, Optional.empty()).text());
         assertEquals(
-                "wants 1.00 processors, gets 1.00: nothing slows it down",
+                "wants 1.00 CPUs, gets 1.00: nothing slows it down",
                 SpeedDiagnosis.of(new ClusterBuilder().index(), program, Optional.empty())
                         .text());
     }

@@ -66,7 +66,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case JobRequest.Resolve r ->
                 new JobRequestFields(r.resumes() ? Kind.RESUME_COPY : Kind.DISCARD_COPY, r.job(), "");
             case JobRequest.Drain r -> new JobRequestFields(Kind.DRAIN, r.options(), r.reason());
-            case JobRequest.DrainPlan r -> new JobRequestFields(Kind.DRAIN_PLAN, r.options(), "");
+            case JobRequest.DrainPlan r ->
+                new JobRequestFields(Kind.DRAIN_PLAN, r.options(), String.join(",", r.rebootOrder()));
             case JobRequest.DrainState _ -> new JobRequestFields(Kind.DRAIN_STATE, "", "");
             case JobRequest.Unmanaged _ -> new JobRequestFields(Kind.UNMANAGED, "", "");
             case JobRequest.Overview _ -> new JobRequestFields(Kind.OVERVIEW, "", "");
@@ -115,7 +116,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case KILL -> new JobRequest.Kill(job, pid, number);
             case RESUME_COPY, DISCARD_COPY -> new JobRequest.Resolve(job, kind == Kind.RESUME_COPY);
             case DRAIN -> new JobRequest.Drain(drain, text);
-            case DRAIN_PLAN -> new JobRequest.DrainPlan(drain);
+            case DRAIN_PLAN ->
+                new JobRequest.DrainPlan(drain, text.isEmpty() ? List.of() : List.of(text.split(",", -1)));
             case DRAIN_STATE -> new JobRequest.DrainState();
             case UNMANAGED -> new JobRequest.Unmanaged();
             case OVERVIEW -> new JobRequest.Overview();

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.cluster.message;
 
+import java.util.List;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.security.Caller;
@@ -64,8 +65,8 @@ public sealed interface JobRequest {
     /** Lets all jobs leave the node. */
     record Drain(DrainOptions options, String reason) implements JobRequest {}
 
-    /** Returns the preview of a drain. */
-    record DrainPlan(DrainOptions options) implements JobRequest {}
+    /** Returns the preview of a drain. {@code rebootOrder} has the nodes of a planned rolling reboot, or is empty. */
+    record DrainPlan(DrainOptions options, List<String> rebootOrder) implements JobRequest {}
 
     /** Returns the progress of the drain. */
     record DrainState() implements JobRequest {}

@@ -49,11 +49,16 @@ public record PropertyLines(Path file, List<Entry> all) {
         return new PropertyLines(
                 file,
                 parse(file, text).all.stream()
-                        .map(entry -> new Entry(
-                                entry.line,
-                                entry.key.toLowerCase(Locale.ROOT),
-                                entry.value.replaceFirst("(?s)(^|\\s)#.*", "").strip()))
+                        .map(entry -> new Entry(entry.line, entry.key.toLowerCase(Locale.ROOT), plainValue(entry)))
                         .toList());
+    }
+
+    /** Removes a comment, and quotes around the whole value. Commands and lists of people have their own quoting. */
+    private static String plainValue(Entry entry) {
+        String value = entry.value.replaceFirst("(?s)(^|\\s)#.*", "").strip();
+        return entry.key.matches("(?i)people\\..*|.*\\.(command|check)")
+                ? value
+                : value.replaceFirst("^(?:\"([^\"]*)\"|'([^']*)')$", "$1$2");
     }
 
     private static String text(Path file) throws InvalidFileException {
@@ -166,9 +171,9 @@ public record PropertyLines(Path file, List<Entry> all) {
                 .toList();
     }
 
-    /** Returns the path of a key, without quotes around it; empty if there is no value. */
+    /** Returns the path of a key; empty if there is no value. */
     public Optional<Path> path(String key) throws InvalidFileException {
-        String text = get(key).map(Entry::value).orElse("").replaceFirst("^([\"'])(.*)\\1$", "$2");
+        String text = get(key).map(Entry::value).orElse("");
         if (text.matches("(?s)[~$\"'].*")) {
             throw wrong(key, text, "a full path; Fulcrum expands neither ~ nor variables");
         }

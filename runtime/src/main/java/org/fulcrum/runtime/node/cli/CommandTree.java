@@ -53,12 +53,14 @@ public final class CommandTree {
             name = "fulcrum",
             mixinStandardHelpOptions = true,
             synopsisSubcommandLabel = "VERB",
-            description = "Moves running, unmodified Linux processes from one machine to another.",
+            description = "Live migration, checkpoint/restart and load balancing for Linux and MPI jobs.",
+            commandListHeading = "%n",
             footer = {
                 "",
-                "For details about a verb, run fulcrum help VERB.",
-                "fulcrum console opens the console, if the package fulcrum-console is installed.",
-                "Exit status: 0 done, 1 refused or rolled back, 2 wrong usage, 3 partly done, 69 no local node, 74 output not written."
+                "Run fulcrum help VERB for options and examples.",
+                "The verb console needs the package fulcrum-console.",
+                "Exit status: 0 done, 1 refused or rolled back, 2 wrong usage, 3 partly done,",
+                "69 no local node, 74 output not written."
             })
     private static final class Root {}
 
@@ -90,7 +92,7 @@ public final class CommandTree {
     }
 
     /**
-     * Returns the verbs by name, in the order of the help text. Only a verb that owns the process may catch signals.
+     * Returns the verbs by name, in the order of the manual page. Only a verb that owns the process may catch signals.
      */
     private static Map<String, Supplier<Object>> verbs(NodeRunner runner, boolean ownsProcess) {
         Map<String, Supplier<Object>> verbs = new LinkedHashMap<>();
@@ -145,6 +147,8 @@ public final class CommandTree {
 
     private static CommandLine withVerbs(Collection<Supplier<Object>> verbs) {
         CommandLine root = new CommandLine(new Root());
+        root.getHelpSectionMap()
+                .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> HelpVerb.verbsByTask());
         verbs.forEach(verb -> root.addSubcommand(verb.get()));
         addVersion(root);
         root.setExpandAtFiles(false).setUsageHelpWidth(120).setCaseInsensitiveEnumValuesAllowed(true);

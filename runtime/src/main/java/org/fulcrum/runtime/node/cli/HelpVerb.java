@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.node.cli;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,5 +37,14 @@ final class HelpVerb implements Runnable {
             }
         }
         command.usage(own.getOut());
+    }
+
+    /** Returns the table of verbs. The script of a checkout prints the same file. */
+    static String verbsByTask() {
+        try (InputStream table = Objects.requireNonNull(HelpVerb.class.getResourceAsStream("verbs.txt"))) {
+            return new String(table.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -15,27 +15,27 @@ final class UsageErrors {
     private static final int SYNOPSIS_INDENT = "usage: ".length();
 
     /** The verbs of other tools, and the verbs of Fulcrum that do the same. */
-    private static final Map<String, String> FOREIGN_VERBS = Map.of(
-            "move",
-            "migrate",
-            "mv",
-            "migrate",
-            "ls",
-            "ps",
-            "list",
-            "ps",
-            "get",
-            "ps",
-            "log",
-            "events",
-            "logs",
-            "events",
-            "info",
-            "status",
-            "start",
-            "run",
-            "version",
-            "--version");
+    private static final Map<String, String> FOREIGN_VERBS = Map.ofEntries(
+            Map.entry("move", "migrate"),
+            Map.entry("mv", "migrate"),
+            Map.entry("ls", "ps"),
+            Map.entry("list", "ps"),
+            Map.entry("get", "ps"),
+            Map.entry("log", "events"),
+            Map.entry("logs", "events"),
+            Map.entry("info", "status"),
+            Map.entry("start", "run"),
+            Map.entry("version", "--version"),
+            Map.entry("restore", "resume"),
+            Map.entry("restart", "resume"),
+            Map.entry("suspend", "hibernate"),
+            Map.entry("dump", "checkpoint"),
+            Map.entry("squeue", "jobs"),
+            Map.entry("sinfo", "nodes"),
+            Map.entry("scancel", "kill"),
+            Map.entry("sacct", "events"),
+            Map.entry("srun", "run"),
+            Map.entry("balance", "policy"));
 
     private UsageErrors() {}
 

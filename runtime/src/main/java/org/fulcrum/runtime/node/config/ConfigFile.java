@@ -42,7 +42,6 @@ import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
 import org.fulcrum.runtime.slurm.SlurmRules;
-import org.fulcrum.runtime.slurm.SlurmTime;
 
 /**
  * Reads a {@link NodeConfig} from a properties file. Unknown keys are errors, because most of them are typing errors.
@@ -156,8 +155,7 @@ public final class ConfigFile {
                 follow.contains("drain"),
                 total.matches("(?i)|off")
                         ? Duration.ZERO
-                        : SlurmTime.parse(total)
-                                .or(() -> Durations.parseSeconds(total))
+                        : Durations.parseMinutes(total)
                                 .orElseThrow(() -> entries.wrong(
                                         "slurm.total.time", total, "off, or a time as in Slurm, such as 7-00:00")),
                 Stream.of(matching("slurm.movable", "", "[\\w.,\\s-]*", "names of partitions, separated by commas")

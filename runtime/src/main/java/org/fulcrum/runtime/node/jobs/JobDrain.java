@@ -252,8 +252,8 @@ final class JobDrain {
                 .findFirst();
     }
 
-    List<JobDrainPlan.Step> plan(JobDrainOrder order) {
-        JobTargets choice = mover.targets().preview();
+    List<JobDrainPlan.Step> plan(JobDrainOrder order, JobTargets.RebootTurn turn) {
+        JobTargets choice = mover.targets().preview(turn);
         List<JobDrainPlan.Step> steps = new ArrayList<>();
         ToDoubleBiFunction<Job, Verdict> millis = mover.times().estimate();
         for (Job job : sorted(registry.running(), order, new HashMap<>())) {

@@ -143,9 +143,10 @@ final class JobDrainLoop implements AutoCloseable {
         return SwitchOffAnswer.of(state().needDetails());
     }
 
-    JobDrainPlan plan(JobDrainOrder order) {
+    JobDrainPlan plan(JobDrainOrder order, List<String> rebootOrder) {
         List<NodeNeed> lasting = order.nohup() ? check.processesWithoutJob() : check.lastingNeeds();
-        return new JobDrainPlan(self, drain.plan(order), lines(lasting), lasting);
+        return new JobDrainPlan(
+                self, drain.plan(order, JobTargets.RebootTurn.of(self, rebootOrder)), lines(lasting), lasting);
     }
 
     private static List<String> lines(List<NodeNeed> all) {

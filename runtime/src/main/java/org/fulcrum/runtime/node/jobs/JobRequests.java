@@ -79,7 +79,7 @@ record JobRequests(
                 parts.membership().refreshOwnReport();
                 yield new ControlMessage.AvailabilityAnswer(id, availability);
             }
-            case JobRequest.DrainPlan r -> json(id, drain.plan(drainOrder(r.options())));
+            case JobRequest.DrainPlan r -> json(id, drain.plan(drainOrder(r.options()), r.rebootOrder()));
             case JobRequest.DrainState _ -> json(id, drain.state());
             case JobRequest.SlurmLimits r ->
                 new ControlMessage.JobControlAnswer(id, parts.slurm().receiveLimits(caller.node(), r.json()));

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,12 +23,28 @@ final class JobTargets {
     /** Another node of the site that accepts processes. A silent node may be off. */
     record Candidate(String name, NodeReading reading, boolean isSilent) {}
 
+    /**
+     * The other nodes at the time when a rolling reboot drains this node.
+     *
+     * @param previous the node that has just rebooted, and so is idle; empty if there is none
+     */
+    record RebootTurn(String previous, Set<String> later) {
+        static final RebootTurn NONE = new RebootTurn("", Set.of());
+
+        static RebootTurn of(String node, List<String> order) {
+            int position = order.indexOf(node);
+            return new RebootTurn(
+                    position > 0 ? order.get(position - 1) : "", Set.copyOf(order.subList(position + 1, order.size())));
+        }
+    }
+
     private record Preference(String node, long atNanos) {}
 
     private record Assignment(String node, JobSize size, long atNanos) {}
 
     private final Supplier<List<Candidate>> candidates;
     private final Predicate<String> mustBeEmptied;
+    private final String idleNode;
     private final Map<String, Assignment> assignments = new HashMap<>();
     private final Map<String, Preference> preferences = new HashMap<>();
 
@@ -37,13 +54,22 @@ final class JobTargets {
 
     /** {@code mustBeEmptied} tests whether a job would soon have to leave a node again. */
     JobTargets(Supplier<List<Candidate>> candidates, Predicate<String> mustBeEmptied) {
+        this(candidates, mustBeEmptied, "");
+    }
+
+    private JobTargets(Supplier<List<Candidate>> candidates, Predicate<String> mustBeEmptied, String idleNode) {
+        this.idleNode = idleNode;
         this.candidates = candidates;
         this.mustBeEmptied = mustBeEmptied;
     }
 
     /** Returns a separate instance for a preview, whose choices do not count here. */
     JobTargets preview() {
-        return new JobTargets(candidates, mustBeEmptied);
+        return preview(RebootTurn.NONE);
+    }
+
+    JobTargets preview(RebootTurn turn) {
+        return new JobTargets(candidates, mustBeEmptied.or(turn.later::contains), turn.previous);
     }
 
     /** Lets a job go to the node that a plan has named, if that node has room within 5 min. */
@@ -67,9 +93,8 @@ final class JobTargets {
                                 node.reading.memoryAvailableBytes() < size.bytes() + assigned(node, JobSize::bytes))
                         .thenComparing(node -> mustBeEmptied.test(node.name))
                         .thenComparing(node -> !planned.equals(Optional.of(node.name)))
-                        .thenComparingDouble(
-                                node -> (node.reading.demand() + size.demand() + assigned(node, JobSize::demand))
-                                        / capacity(node.reading))
+                        .thenComparingDouble(node -> (demand(node) + size.demand() + assigned(node, JobSize::demand))
+                                / capacity(node.reading))
                         .thenComparing(Candidate::name))
                 .map(Candidate::name);
         best.ifPresent(node -> assignments.put(jobId, new Assignment(node, size, now)));
@@ -78,6 +103,10 @@ final class JobTargets {
 
     synchronized void cancel(String jobId) {
         assignments.remove(jobId);
+    }
+
+    private double demand(Candidate node) {
+        return node.name.equals(idleNode) ? 0 : node.reading.demand();
     }
 
     private long assigned(Candidate node, ToLongFunction<JobSize> part) {

@@ -93,10 +93,10 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder) {
         return ask(
                         node,
-                        new JobRequest.DrainPlan(new JobRequest.DrainOptions(0, false, hibernates)),
+                        new JobRequest.DrainPlan(new JobRequest.DrainOptions(0, false, hibernates), rebootOrder),
                         JobDrainPlan.class)
                 .thenCombine(
                         unmanaged(node),

@@ -61,7 +61,8 @@ final class ConsoleCalls {
             case "reboot-cancel" -> operator.reboots().cancel();
             case "job-cancel-resume" -> operator.jobs().cancelResume(fields.text("node"), fields.text("job"));
             case "job-kill" -> operator.jobs().signal(job(fields), fields.number("signal"));
-            case "job-drain-plan" -> operator.jobs().planDrain(fields.text("node"), fields.flag("hibernate"));
+            case "job-drain-plan" ->
+                operator.jobs().planDrain(fields.text("node"), fields.flag("hibernate"), fields.texts("rebootOrder"));
             case "job-drain" ->
                 operator.jobs()
                         .drain(

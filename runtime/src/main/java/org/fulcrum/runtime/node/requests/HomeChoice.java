@@ -40,7 +40,7 @@ sealed interface HomeChoice {
             return new ThisNode(false, Optional.empty());
         }
         if (fields.optionalText("nodes").isPresent()) {
-            return PartChoice.of(node.get(), fields, caller);
+            return PartChoice.of(node.get(), NodeVerbs.index(member), fields, caller);
         }
         if (node.get().jobs().starts().isInNetwork(caller.pid())) {
             return new ThisNode(

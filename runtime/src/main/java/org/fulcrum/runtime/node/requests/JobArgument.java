@@ -33,6 +33,35 @@ record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<Proce
         return isWholeJob() ? FoundJob.withParts(job, site) : FoundJob.only(job);
     }
 
+    /**
+     * Replaces a name or a bare Slurm id in the field by an id. Returns other words unchanged. The pid of a managed
+     * process keeps its meaning for scripts. With the flag {@code interactive}, it is refused if it is a Slurm id too.
+     */
+    String resolveName() throws OperatorException {
+        String word = fields.text("job");
+        boolean isPid = isPidOfAJob(word);
+        if (isPid && !fields.flag("interactive")) {
+            return word;
+        }
+        Optional<String> id =
+                new JobNames(site.visibleJobs(site.survey()), site.view().reader()).find(SlurmJobs.idOf(word));
+        if (isPid && id.isPresent()) {
+            throw new OperatorException(
+                    "bad-request",
+                    "'%s' fits a process and a Slurm job; write %s:%s or %s"
+                            .formatted(word, site.member().self(), word, id.get()));
+        }
+        return id.orElse(word);
+    }
+
+    private boolean isPidOfAJob(String word) {
+        try {
+            return process().isPresent() && !id(word).isEmpty();
+        } catch (OperatorException failed) {
+            return !failed.code().equals("unknown-job"); // in doubt, a number must not reach another job
+        }
+    }
+
     /** Returns the process that the field names; empty if the field has an id. */
     Optional<ProcessKey> process() throws OperatorException {
         return ProcessKey.parse(fields.text("job"), site.member().self()).map(launchedProcess);
@@ -52,7 +81,7 @@ record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<Proce
         }
         JobRow job = site.knownJob(id(part.group(1)));
         return job.parts().stream()
-                .filter(known -> known.name().equals(part.group(2)))
+                .filter(known -> known.name().equalsIgnoreCase(part.group(2)))
                 .map(JobRow.PartRow::id)
                 .findFirst()
                 .orElseThrow(() -> new OperatorException(

@@ -18,7 +18,7 @@ record JobDrainVerbs(SiteJobAccess site, RequestFields fields) {
     }
 
     JsonObject plan() throws OperatorException {
-        return ask("plan", new JobRequest.DrainPlan(drainOptions()));
+        return ask("plan", new JobRequest.DrainPlan(drainOptions(), fields.texts("rebootOrder")));
     }
 
     JsonObject state() throws OperatorException {

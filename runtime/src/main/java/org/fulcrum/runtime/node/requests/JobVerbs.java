@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.OperatorException;
@@ -30,6 +31,7 @@ record JobVerbs(
         JobDrainVerbs drain = new JobDrainVerbs(site, fields);
         return switch (verb) {
             case "jobs" -> queries.list();
+            case "job-name" -> LocalReplies.ok("job", new JsonPrimitive(name.resolveName()));
             case "job-state" -> queries.state();
             case "job-signal-check" -> queries.checkSignal();
             case "job-explain" -> orders.explain();

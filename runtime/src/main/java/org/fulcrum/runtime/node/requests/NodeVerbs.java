@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -11,6 +12,9 @@ import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.input.node.NodeIndex;
+import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.security.Caller;
 
@@ -23,12 +27,32 @@ final class NodeVerbs {
 
     /** Returns the address of each member. Unlike a snapshot, this answer waits for no other node. */
     static JsonObject addresses(ClusterOperator.MemberParts member) {
-        JsonObject addresses = new JsonObject();
-        member.clusterState()
-                .rows()
-                .forEach(row -> addresses.addProperty(
-                        row.name(), row.report().observer() ? "" : row.report().address()));
-        return LocalReplies.ok("addresses", addresses);
+        JsonObject answer = LocalReplies.ok("addresses", JobJson.GSON.toJsonTree(addressByName(member)));
+        answer.add("siteNodes", JobJson.GSON.toJsonTree(siteNodes(member)));
+        return answer;
+    }
+
+    /** Returns the index for names that the C programs have passed on as typed. */
+    static NodeIndex index(ClusterOperator.MemberParts member) {
+        NodeIndex index = new NodeIndex();
+        addressByName(member).forEach(index::add);
+        siteNodes(member).forEach(index::addToSite);
+        return index;
+    }
+
+    private static Map<String, String> addressByName(ClusterOperator.MemberParts member) {
+        return member.clusterState().rows().stream()
+                .collect(Collectors.toMap(
+                        MemberTable.Row::name,
+                        row -> row.report().observer() ? "" : row.report().address()));
+    }
+
+    private static List<String> siteNodes(ClusterOperator.MemberParts member) {
+        String site = member.membership().partnerSites().site();
+        return member.clusterState().rows().stream()
+                .filter(row -> !row.report().observer() && row.report().site().equals(site))
+                .map(MemberTable.Row::name)
+                .toList();
     }
 
     static JsonObject standing(Operator operator, RequestFields fields) throws OperatorException {

@@ -3,7 +3,7 @@ package org.fulcrum.runtime.node.requests;
 import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.input.NodeList;
+import org.fulcrum.runtime.input.node.NodeIndex;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.node.jobs.JobStarts;
@@ -15,7 +15,7 @@ final class PartChoice {
     private PartChoice() {}
 
     /** Returns the node of the first part, with the ticket for its start. */
-    static HomeChoice of(ClusterOperator.NodeParts node, RequestFields fields, PeerCredentials caller)
+    static HomeChoice of(ClusterOperator.NodeParts node, NodeIndex index, RequestFields fields, PeerCredentials caller)
             throws OperatorException {
         JobStarts starts = node.jobs().starts();
         if (starts.isInNetwork(caller.pid()) || node.slurm().isBound(caller.pid())) {
@@ -23,8 +23,9 @@ final class PartChoice {
                     "bad-request", "the caller belongs to a job that has its nodes already; leave out --nodes");
         }
         String text = fields.optionalText("nodes").orElse("");
-        List<String> names =
-                text.matches("[0-9]{1,9}") ? node.jobHosts().selectNodes(count(Integer.parseInt(text))) : named(text);
+        List<String> names = text.matches("[0-9]{1,9}")
+                ? node.jobHosts().selectNodes(count(Integer.parseInt(text)))
+                : named(index, text);
         return new HomeChoice.OtherNode(
                 names.getFirst(),
                 starts.prepareParts(fields.optionalText("name").orElse(""), names, CallerRights.of(caller)));
@@ -37,10 +38,10 @@ final class PartChoice {
         return count;
     }
 
-    static List<String> named(String text) throws OperatorException {
+    private static List<String> named(NodeIndex index, String text) throws OperatorException {
         List<String> names;
         try {
-            names = NodeList.expand(text);
+            names = index.expand(text);
         } catch (IllegalArgumentException wrong) {
             throw new OperatorException("bad-request", "--nodes: " + wrong.getMessage());
         }

@@ -28,7 +28,7 @@ final class ProtectionRequest {
                 .filter(time -> time.compareTo(MIN_INTERVAL) >= 0 && time.compareTo(MAX_INTERVAL) <= 0)
                 .orElseThrow(() -> new OperatorException(
                         "bad-request",
-                        "--protect and FULCRUM_PROTECT take a time from 1s to 30d with its unit, such as 10m"));
+                        "--protect and FULCRUM_PROTECT take a time from 1s to 30d, such as 10m or 00:10:00"));
         List<String> words = Stream.of(fields.textOrEmpty("protectExcept").split(","))
                 .filter(word -> !word.isEmpty())
                 .toList();

@@ -5,11 +5,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 
@@ -79,14 +80,19 @@ record RequestFields(JsonObject request) {
 
     /** Returns the texts of an array; empty if the field is missing. */
     Set<String> textSet(String name) throws OperatorException {
+        return new HashSet<>(texts(name));
+    }
+
+    /** Returns the texts of an array in their order; empty if the field is missing. */
+    List<String> texts(String name) throws OperatorException {
         JsonElement value = request.get(name);
         if (value == null) {
-            return Set.of();
+            return List.of();
         }
         if (!(value instanceof JsonArray array) || !array.asList().stream().allMatch(JsonElement::isJsonPrimitive)) {
             throw badRequest(name, "an array of texts");
         }
-        return array.asList().stream().map(JsonElement::getAsString).collect(Collectors.toSet());
+        return array.asList().stream().map(JsonElement::getAsString).toList();
     }
 
     /** Returns the simple values of a JSON object by name; empty if the field is missing. */

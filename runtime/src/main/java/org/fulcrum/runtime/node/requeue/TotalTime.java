@@ -2,7 +2,7 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.fulcrum.runtime.slurm.SlurmTime;
+import org.fulcrum.runtime.input.Durations;
 
 /**
  * The time that a job may have in all its allocations together. A user asks for it with {@code FULCRUM_TOTAL_TIME}. The
@@ -24,7 +24,7 @@ record TotalTime(Duration time, Optional<String> warning) {
         if (text.isEmpty()) {
             return new TotalTime(Duration.ZERO, Optional.empty());
         }
-        Optional<Duration> wanted = SlurmTime.parse(text);
+        Optional<Duration> wanted = Durations.parseMinutes(text);
         if (wanted.isEmpty()) {
             return refused("must be a time such as 7-00:00 or 90");
         }

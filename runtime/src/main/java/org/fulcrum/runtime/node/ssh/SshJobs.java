@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.ssh;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Destination;
@@ -77,8 +78,11 @@ record SshJobs(SshConnection connection) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates) {
-        return connection.call("job-drain-plan", Map.of("node", node, "hibernate", hibernates), SwitchOffPlan.class);
+    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder) {
+        return connection.call(
+                "job-drain-plan",
+                Map.of("node", node, "hibernate", hibernates, "rebootOrder", rebootOrder),
+                SwitchOffPlan.class);
     }
 
     @Override

@@ -23,6 +23,7 @@ class UsageTest {
             help drian        | 2 | did you mean drain?
             key rotat         | 2 | did you mean rotate?
             logs              | 2 | did you mean events?
+            restore           | 2 | did you mean resume?
             frobnicate        | 2 | lists the verbs
             ps --no-heders    | 2 | did you mean --no-headers?
             drain n1 --timeout soon | 2 | a time such as 90s, 5m or 1h30m

@@ -436,4 +436,17 @@ class ConfigFileTest {
 
         assertTrue(warnings.contains(":1: " + line.substring(0, line.indexOf('='))), warnings);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            checkpoint.directory="/shared/images" | checkpoint.directory=/shared/images
+            seeds='127.0.0.1, 127.0.0.2' # first  | seeds=127.0.0.1,127.0.0.2
+            warm.up="no"                          | warm.up=no
+            checkpoint.lease="10:00"              | checkpoint.lease=600
+            reboot.timeout=1-0                    | reboot.timeout=24h
+            slurm.total.time=90                   | slurm.total.time=1h30m
+            """)
+    void quotesAndSlurmTimesKeepTheMeaning(String typed, String plain) throws Exception {
+        assertEquals(ConfigFile.read(file(plain)), ConfigFile.read(file(typed)));
+    }
 }

@@ -17,6 +17,8 @@ import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the order, the targets and the retries of a drain of jobs. */
 class JobDrainTest {
@@ -84,7 +86,8 @@ class JobDrainTest {
     void drainTakesTheTargetOfItsPlan() throws Exception {
         newJob();
         moves.refusalByNode.put("n2", Reason.blocker("no-memory", "full"));
-        assertEquals("n3", drain.plan(PLAIN).getFirst().to());
+        assertEquals(
+                "n3", drain.plan(PLAIN, JobTargets.RebootTurn.NONE).getFirst().to());
         moves.refusalByNode.clear();
         step();
         assertEquals(List.of("n3"), moves.targets);
@@ -141,5 +144,25 @@ class JobDrainTest {
         assertEquals(
                 List.of(Job.STORAGE + " moved"),
                 ended.stream().map(end -> end.target() + " " + end.outcome()).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', n2", "n1 n2, n3", "n4 n1 n2, n4"})
+    void planOfARebootAvoidsLaterNodesAndUsesThePreviousOne(String order, String target) throws Exception {
+        JobTargets targets = new JobTargets(() -> Stream.of(2, 3, 4)
+                .map(load -> new JobTargets.Candidate(
+                        "n" + load, new NodeReading(2, load, 1, load, load, 1L << 33, 1L << 33, 0, 0, 0, 0), false))
+                .toList());
+        JobDrain planner = new JobDrain(
+                new JobMover(registry, moves, _ -> moves, targets, mover.times(), ended::add),
+                started::add,
+                clockMillis::get);
+        newJob();
+
+        assertEquals(
+                target,
+                planner.plan(PLAIN, JobTargets.RebootTurn.of("n1", List.of(order.split(" ", -1))))
+                        .getFirst()
+                        .to());
     }
 }

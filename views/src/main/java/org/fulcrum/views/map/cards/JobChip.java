@@ -46,7 +46,7 @@ public final class JobChip extends Chip {
         setAccessibleHelp(
                 isStored
                         ? "Enter resumes the job, M chooses its node, I shows its page"
-                        : "Enter opens the job, M gives it a new home, S stores it, I shows its page");
+                        : "Enter opens the job, M migrates it, S hibernates it, I shows its page");
         count.setGraphic(new FontIcon(isStored ? Feather.ARCHIVE : Feather.LAYERS));
         count.getStyleClass().addAll("home-badge", colour);
         count.setMinWidth(USE_PREF_SIZE);
@@ -103,7 +103,7 @@ public final class JobChip extends Chip {
                                 + protection.map(text -> "\n" + text).orElse(""),
                         job.isStored()
                                 ? "Drag it onto a node to resume it."
-                                : "Click to see its processes. Drag it to give it a new home."));
+                                : "Click to see its processes. Drag it to another node to migrate it."));
         hasTime = !time.isEmpty();
         fitToWidth();
         pseudoClassStateChanged(SELECTED, isOpen);

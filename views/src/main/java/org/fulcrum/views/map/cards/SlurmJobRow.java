@@ -20,7 +20,7 @@ final class SlurmJobRow extends HBox {
         super(7);
         getStyleClass().add("slurm-job");
         setAlignment(Pos.CENTER_LEFT);
-        Label mark = Controls.term("", "Fulcrum does not manage this job of Slurm on this node, so it cannot move.");
+        Label mark = Controls.term("", "Fulcrum does not manage this Slurm job on this node, so it cannot move.");
         mark.setGraphic(new FontIcon(Feather.ANCHOR));
         note.setMinWidth(USE_PREF_SIZE);
         getChildren().addAll(mark, name, Controls.space(), note);

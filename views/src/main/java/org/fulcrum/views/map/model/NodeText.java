@@ -54,7 +54,7 @@ public final class NodeText {
                                                 || cluster.partners(node.name()).isPresent()
                                         ? "yes, if they fit"
                                         : "unknown"));
-        lines.add("processors: " + processors(node) + " (1.00 is the reference core)");
+        lines.add("CPUs: " + processors(node) + " (1.00 is the reference core)");
         lines.add(String.format(
                 Locale.ROOT, "wanted now: %.2f CPUs; load of the last minute: %.2f", node.demand(), node.load()));
         lines.add("memory: " + memory(node) + " used, " + memoryStall(node));

@@ -64,8 +64,8 @@ public final class PreflightText {
         if (drag.job().isPresent()) {
             boolean usesStream =
                     verdict.reasons().stream().anyMatch(reason -> reason.code().equals(Jobs.STREAM_CODE));
-            return (drag.job().get().hasParts() ? "Only this part gets " : "The whole job gets ") + node
-                    + " as its new home. "
+            return (drag.job().get().hasParts() ? "Only this part migrates to " : "The whole job migrates to ") + node
+                    + ". "
                     + drag.job().get().home()
                     + (usesStream ? " is still needed for its terminal or pipe." : " is then no longer needed for it.");
         }

@@ -41,7 +41,7 @@ class JobMoveTest {
         show("admin");
 
         assertEquals(
-                "The whole job gets n2 as its new home. n1 is still needed for its terminal or pipe.",
+                "The whole job migrates to n2. n1 is still needed for its terminal or pipe.",
                 PreflightText.effect(model.drag().orElseThrow(), "n2"));
         controller.drop();
         assertEquals("move j-1 n2", operator.jobs.requests.getLast());

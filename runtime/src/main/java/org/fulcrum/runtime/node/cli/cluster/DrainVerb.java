@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
             "",
             "Guests and the node's own processes leave. Each process goes to the best node for it at that time. The",
             "files, pipes and pids of the node's own processes stay there, and their deputies continue to serve them.",
-            "Do not stop the runtime of the node while these processes are away.",
+            "Do not stop the daemon of the node while these processes are away.",
             "With --jobs, whole jobs leave instead, and --wait ends with 0 only if no job would notice a switch-off.",
             "",
             "The node continues the drain without you, and also after a restart. It shows which processes cannot",
@@ -55,7 +56,9 @@ public final class DrainVerb extends StandingVerb {
     @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the order, shown by `fulcrum nodes`.")
     private String reason = "";
 
-    @Option(names = "--plan", description = "Show which processes would leave and where they would go.")
+    @Option(
+            names = {"--plan", "--dry-run"},
+            description = "Show which processes would leave and where they would go.")
     private boolean plan;
 
     @Option(names = "--wait", description = "Wait until the node is empty. Ctrl-C does not end the drain.")
@@ -69,7 +72,7 @@ public final class DrainVerb extends StandingVerb {
                     "With --wait: max waiting time, such as 600 or 10m; 0 means no limit. Without this option, the wait ends when no program has left for 60 s and none is being sent.")
     private @Nullable Duration timeout;
 
-    @Option(names = "--jobs", description = "Give all jobs new homes, so that the machine can be switched off.")
+    @Option(names = "--jobs", description = "Migrate all jobs as a whole, so that the machine can be switched off.")
     private boolean jobs;
 
     @Option(
@@ -111,7 +114,7 @@ public final class DrainVerb extends StandingVerb {
         Function<String, JobDrainCommand> ofJobs =
                 node -> new JobDrainCommand(this, node, reason, nohup, hibernate, deadlineSeconds);
         if (plan) {
-            return forEach(nodes, node -> jobs ? ofJobs.apply(node).printPlan() : plan(local, node));
+            return forEach(nodes, node -> jobs ? ofJobs.apply(node).printPlan(List.of()) : plan(local, node));
         }
         Map<String, JsonObject> answers = new HashMap<>();
         for (String node : nodes.names()) {

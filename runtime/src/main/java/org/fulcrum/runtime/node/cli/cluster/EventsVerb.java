@@ -49,6 +49,7 @@ import picocli.CommandLine.Option;
         })
 public final class EventsVerb extends Verb {
 
+    private static final String REBOOT = "reboot";
     private static final int DEFAULT_AUDIT_LINES = 50;
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssxxx", Locale.ROOT);
@@ -58,7 +59,7 @@ public final class EventsVerb extends Verb {
             paramLabel = "TIME",
             converter = TimeConverter.class,
             description =
-                    "Only events since an age (90s, 1h30m), a day (today, 2026-03-01) or a time (2026-03-01 12:00).")
+                    "Only events since an age (90s, 1h30m), a day (today, 2026-03-01) or a time (12:00, 2026-03-01 12:00).")
     private Instant since = Instant.EPOCH;
 
     @Option(
@@ -73,7 +74,7 @@ public final class EventsVerb extends Verb {
             paramLabel = "KIND",
             split = ",",
             description =
-                    "Only these kinds: move, death, loss, node, drain, policy, site. With --audit, also actions such as cordon.")
+                    "Only these kinds: move, death, loss, node, drain, policy, site, reboot. With --audit, also actions such as cordon.")
     private List<String> kinds = new ArrayList<>();
 
     @Option(
@@ -150,7 +151,7 @@ public final class EventsVerb extends Verb {
         if (hasFilter && !answer.has("hasMore")) {
             return fail(
                     ExitStatus.REFUSED,
-                    "the node has ignored the filters, because its runtime is older than this command");
+                    "the node has ignored the filters, because its daemon is older than this command");
         }
         if (last == null && (hasFilter || csv) && new JsonPrimitive(true).equals(answer.get("hasMore"))) {
             warn("only the last " + events.size() + " lines are shown; --until shows older ones");
@@ -161,8 +162,7 @@ public final class EventsVerb extends Verb {
     private int showEvents(LocalClient node) throws IOException {
         Predicate<String> isWantedKind = FilterWords.anyOf(
                 kinds,
-                Stream.of(ClusterEvent.Kind.values())
-                        .map(ClusterEvent.Kind::word)
+                Stream.concat(Stream.of(ClusterEvent.Kind.values()).map(ClusterEvent.Kind::word), Stream.of(REBOOT))
                         .toList(),
                 "kind");
         JsonObject request = request("console");
@@ -182,8 +182,9 @@ public final class EventsVerb extends Verb {
         List<String> nodes = known.resolveAll(nodeLists).names();
         Set<String> wantedNodes = Set.copyOf(nodes);
         List<ClusterEvent> matching = list.events().stream()
-                .filter(event -> isWantedKind.test(event.kind().word())
-                        && event.time().toInstant().isBefore(until))
+                .filter(event ->
+                        (isWantedKind.test(event.kind().word()) || isWantedKind.test(REBOOT) && isOfReboot(event))
+                                && event.time().toInstant().isBefore(until))
                 .filter(event -> nodes.isEmpty() || nodesOf(event).anyMatch(wantedNodes::contains))
                 .filter(event -> users.isEmpty() || usersOf(event).anyMatch(users::contains))
                 .toList();
@@ -205,6 +206,11 @@ public final class EventsVerb extends Verb {
         }
         err().flush();
         return ExitStatus.DONE;
+    }
+
+    /** A rolling reboot has no kind of its own. It marks its requests by their reason. */
+    private static boolean isOfReboot(ClusterEvent event) {
+        return event.reason().equals(REBOOT) || event.reason().startsWith(REBOOT + ": ");
     }
 
     private static Stream<String> nodesOf(ClusterEvent event) {

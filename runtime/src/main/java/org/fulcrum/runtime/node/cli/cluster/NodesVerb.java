@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "STATE   open, cordoned, draining or drained; or not responding: the node is silent, and may still run",
-            "SPEED   speed of one processor; 1 is the reference core",
-            "LEVEL   highest x86-64 level that the processor supports completely; features that only other nodes have",
+            "SPEED   speed of one CPU; 1 is the reference core",
+            "LEVEL   highest x86-64 level that the CPU supports completely; features that only other nodes have",
             "        are listed below the table",
             "LOAD    number of runnable threads, average over one minute",
             "MEMORY  memory that the node may use; FREE is the part that is still available",
@@ -73,7 +73,7 @@ public final class NodesVerb extends ListingVerb {
         JsonObject answer = require(local, request("snapshot"));
         JsonObject snapshot = answer.getAsJsonObject("snapshot");
         List<JsonObject> all = Tables.objects(snapshot, "nodes");
-        NodeNames known = new NodeNames();
+        NodeNames known = lists.isEmpty() && moreLists.isEmpty() ? new NodeNames() : NodeNames.of(local);
         all.forEach(node ->
                 known.add(Tables.text(node, "name"), NodeTable.isObserver(node) ? "" : Tables.text(node, "address")));
         List<String> named = known.resolveAll(

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "                 full     nodes also move running programs (except those of `fulcrum run --no-auto`)",
             "aggressiveness   1 (move only for large gains) to 5 (move for every gain); sets hysteresis, margin,",
             "                 payback, residencyMillis and movesInFlight, which can also be set separately",
-            "                 afterwards; see docs/engineers/balancing.md",
+            "                 afterwards; see docs/administrators/load-balancing.md",
             "pauseMillis      wanted pause of a move (default: 300)",
             "megabytesPerSecond  max rate at which a node sends for all its moves together (default: 0, no limit)",
             "",

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reboot",
-        description = "Reboots nodes in turns, without the loss of a job: empty, reboot, check, open.",
+        description = "Makes a rolling reboot without losing a job: drains, reboots, checks and reopens each node.",
         footer = {
             "",
             "Each node runs its own reboot.command and reboot.check. The reboot continues without you, and stops at the",
@@ -52,7 +52,7 @@ public final class RebootVerb extends Verb {
     @Parameters(
             arity = "0..*",
             paramLabel = "NODES",
-            description = "The nodes in the order of their turns, also as n1,n3 or n[1-8].")
+            description = "The nodes in the order of their turns, also as n1,n3, n[1-8] or all.")
     private List<String> lists = List.of();
 
     @Option(
@@ -69,7 +69,9 @@ public final class RebootVerb extends Verb {
     @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, shown by `fulcrum nodes` and `sinfo -R`.")
     private String reason = "";
 
-    @Option(names = "--plan", description = "Show what each node's jobs would do now. Changes nothing.")
+    @Option(
+            names = {"--plan", "--dry-run"},
+            description = "Show what each node's jobs would do now. Changes nothing.")
     private boolean plan;
 
     @Option(names = "--wait", description = "Wait for the end. Ctrl-C does not stop the reboot.")
@@ -83,6 +85,13 @@ public final class RebootVerb extends Verb {
 
     @Override
     protected int run(LocalClient local) throws IOException {
+        if (lists.size() == 1
+                && lists.getFirst().matches("status|cancel")
+                && !NodeNames.of(local).knows(lists.getFirst())) {
+            status |= lists.contains("status");
+            cancel |= lists.contains("cancel");
+            lists = List.of();
+        }
         if (Stream.of(!lists.isEmpty(), status, cancel)
                         .filter(isGiven -> isGiven)
                         .count()
@@ -128,14 +137,14 @@ public final class RebootVerb extends Verb {
         if (!problems.isEmpty()) {
             return ExitStatus.REFUSED;
         }
-        warn("each node's plan assumes that the other nodes are as they are now");
+        warn("each node's plan assumes that the previous node is idle, and that all others are as they are now");
         warn("a node with a job that stays has its turn last, and the reboot then waits for the end of that job");
         return forEach(new Targets(order.nodes(), true), node -> {
             if (!json()) {
                 out().println(node + ":");
                 out().flush();
             }
-            return new JobDrainCommand(this, node, reason, false, hibernate, 0).printPlan();
+            return new JobDrainCommand(this, node, reason, false, hibernate, 0).printPlan(order.nodes());
         });
     }
 

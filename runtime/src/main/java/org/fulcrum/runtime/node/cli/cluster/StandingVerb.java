@@ -16,7 +16,7 @@ abstract class StandingVerb extends Verb {
     @Parameters(
             arity = "1..*",
             paramLabel = "NODES",
-            description = "Names or addresses of the nodes, also as n1,n3 or n[1-8].")
+            description = "Names or addresses of the nodes, also as n1,n3, n[1-8] or all.")
     private List<String> lists = List.of();
 
     final Targets nodes(LocalClient local) throws IOException {

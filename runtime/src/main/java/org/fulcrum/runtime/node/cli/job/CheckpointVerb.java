@@ -25,7 +25,7 @@ public final class CheckpointVerb extends MovingVerb {
     @Parameters(
             arity = "0..*",
             paramLabel = "JOB",
-            description = "The jobs, by their ids or by one of their processes.")
+            description = "The jobs: ids, Slurm ids, names, PIDs of their processes, or all.")
     private List<String> words = List.of();
 
     @Mixin

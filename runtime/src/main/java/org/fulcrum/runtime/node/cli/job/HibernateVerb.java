@@ -3,7 +3,9 @@ package org.fulcrum.runtime.node.cli.job;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +30,7 @@ public final class HibernateVerb extends MovingVerb {
     @Parameters(
             arity = "0..*",
             paramLabel = "JOB",
-            description = "The jobs, by their ids or by one of their processes.")
+            description = "The jobs: ids, Slurm ids, names, PIDs of their processes, or all.")
     private List<String> words = List.of();
 
     @Mixin
@@ -37,6 +39,9 @@ public final class HibernateVerb extends MovingVerb {
     @Option(names = "--nohup", description = "Free the job from the terminals and pipes of its caller.")
     private boolean nohup;
 
+    @Option(names = "--dry-run", description = "Only check whether the jobs could hibernate.")
+    private boolean dryRun;
+
     /** Creates the verb. With {@code catchesInterrupt}, Ctrl-C cancels the order. */
     public HibernateVerb(boolean catchesInterrupt) {
         super(catchesInterrupt);
@@ -44,7 +49,11 @@ public final class HibernateVerb extends MovingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        return moveEach(filter.jobTargets(this, node, words), true, job -> {
+        Targets jobs = filter.jobTargets(this, node, words);
+        if (dryRun) {
+            return new DryRun(this, node, Job.STORAGE, nohup).check(jobs, _ -> true);
+        }
+        return moveEach(jobs, true, job -> {
             JsonObject request = request("job-hibernate");
             request.addProperty("job", job);
             request.addProperty("nohup", nohup);

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
+import org.fulcrum.runtime.node.jobs.JobJson;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +33,11 @@ public record JobDrainCommand(
         return ask("job-drain");
     }
 
-    /** Prints the plan for the jobs and the guests, and returns the exit status. */
-    public int printPlan() throws IOException {
-        JsonObject jobs = ask("job-drain-plan");
+    /** Prints the plan for the jobs and the guests, and returns the exit status. {@code rebootOrder} may be empty. */
+    public int printPlan(List<String> rebootOrder) throws IOException {
+        JsonObject request = request("job-drain-plan");
+        request.add("rebootOrder", JobJson.GSON.toJsonTree(rebootOrder));
+        JsonObject jobs = verb.askAgain(request);
         JsonObject programs = Verb.isOk(jobs) ? ask("drain-plan") : jobs;
         if (!Verb.isOk(programs)) {
             return verb.printRefusal(programs);
@@ -146,13 +149,17 @@ public record JobDrainCommand(
     }
 
     private JsonObject ask(String name) throws IOException {
+        return verb.askAgain(request(name));
+    }
+
+    private JsonObject request(String name) {
         JsonObject request = Verb.request(name);
         request.addProperty("node", node);
         request.addProperty("reason", reason);
         request.addProperty("nohup", nohup);
         request.addProperty("hibernate", hibernates);
         request.addProperty("deadlineSeconds", deadlineSeconds);
-        return verb.askAgain(request);
+        return request;
     }
 
     private static long secondsSince(long nanos) {

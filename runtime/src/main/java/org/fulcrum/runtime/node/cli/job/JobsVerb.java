@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.table.ListingVerb;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
@@ -36,7 +37,7 @@ public final class JobsVerb extends ListingVerb {
     @Parameters(
             paramLabel = "JOB",
             arity = "0..*",
-            description = "Show only these jobs: ids, slurm/ID, or their processes.")
+            description = "Show only these jobs: ids, Slurm ids, names, or PIDs of their processes.")
     private List<String> words = new ArrayList<>();
 
     @Mixin
@@ -45,9 +46,10 @@ public final class JobsVerb extends ListingVerb {
     @Override
     protected int run(LocalClient node) throws IOException {
         JsonObject answer = require(node, request("jobs"));
+        words = ProgramWords.meanAll(words) ? List.of() : words;
         Set<JsonElement> named = new HashSet<>();
-        for (String word : JobFilter.named(node, words).names()) {
-            Tables.objects(require(node, WaitVerb.question(word)), "jobs").forEach(job -> named.add(job.get("id")));
+        for (String word : ProgramWords.resolve(node, words).names()) {
+            Tables.objects(require(node, ProgramWords.question(word)), "jobs").forEach(job -> named.add(job.get("id")));
         }
         List<JsonObject> jobs = filter.jobs(this, node, answer).stream()
                 .filter(job -> words.isEmpty() || named.contains(job.get("id")))

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Stack;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -49,11 +52,14 @@ public final class KillVerb extends Verb {
             hideParamSyntax = true,
             paramLabel = "[-SIGNAL] JOB...",
             description =
-                    "Name or number of the signal (default: TERM); then the jobs, by their ids or by one of their processes.")
+                    "Name or number of the signal (default: TERM); then the jobs, by their ids, Slurm ids, names or one of their processes.")
     private List<String> words = List.of();
 
     @Mixin
     private JobFilter filter = new JobFilter();
+
+    @Option(names = "--dry-run", description = "Only list the selected jobs.")
+    private boolean dryRun;
 
     private OptionalInt signal = OptionalInt.empty();
 
@@ -76,7 +82,7 @@ public final class KillVerb extends Verb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        if (!words.stream().allMatch(JobFilter::namesPrograms)) {
+        if (words.stream().anyMatch(word -> word.startsWith("-"))) {
             return fail(
                     ExitStatus.USAGE, "expected a signal such as -TERM or -9, and then jobs; see fulcrum kill --help");
         }
@@ -85,7 +91,11 @@ public final class KillVerb extends Verb {
             return fail(
                     ExitStatus.USAGE, "write -" + words.getFirst() + " for a signal, or -TERM in front of the jobs");
         }
-        return forEach(filter.jobTargets(this, node, words), job -> kill(node, job));
+        if (ProgramWords.meanAll(words) && !filter.isSet()) {
+            return fail(ExitStatus.USAGE, "kill takes all only with a filter, such as --me or --user");
+        }
+        Targets jobs = filter.jobTargets(this, node, words);
+        return dryRun ? DryRun.list(this, node, jobs, "signal") : forEach(jobs, job -> kill(node, job));
     }
 
     private int kill(LocalClient node, String job) throws IOException {

@@ -4,8 +4,9 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.cli.select.NodeNames;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "", "Examples:", "  fulcrum resolve j-k3v9x2mqa7fd --resume"
         })
 public final class ResolveVerb extends Verb {
-    @Parameters(paramLabel = "JOB", description = "Id of the job.")
+    @Parameters(paramLabel = "JOB", description = "Id, Slurm id or name of the job.")
     private String job = "";
 
     @Option(names = "--resume", description = "Let the frozen copy continue.")
@@ -35,8 +36,12 @@ public final class ResolveVerb extends Verb {
         if (resume == discard) {
             return fail(ExitStatus.USAGE, "give either --resume or --discard");
         }
+        Targets jobs = ProgramWords.resolve(node, List.of(job));
+        if (jobs.isList()) {
+            return fail(ExitStatus.USAGE, "give one job");
+        }
         JsonObject request = request("job-resolve");
-        request.addProperty("job", NodeNames.of(node).resolveProgram(job));
+        request.addProperty("job", jobs.names().getFirst());
         request.addProperty("decision", resume ? "resume" : "discard");
         return show(
                 node,

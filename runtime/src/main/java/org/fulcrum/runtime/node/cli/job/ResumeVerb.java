@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.NodeNames;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.jobs.JobRow;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Parameters;
         description = "Lets stored jobs continue, with their ids, pids, output and scratch files.",
         footer = {
             "",
-            "A job resumes at most once. Ctrl-C or `fulcrum cancel` cancels the order.",
+            "Two copies of a job never run. Ctrl-C or `fulcrum cancel` cancels the order.",
             "",
             "Exit status: 0 the job runs; 1 refused, and the job stays stored; 3 only some have resumed.",
             "",
@@ -47,6 +48,9 @@ public final class ResumeVerb extends MovingVerb {
             description = "Allow a node that lacks instructions the job may use. SIGILL may kill it there.")
     private boolean allowCpuMismatch;
 
+    @Option(names = "--dry-run", description = "Only list the selected jobs.")
+    private boolean dryRun;
+
     /** Creates the verb. With {@code catchesInterrupt}, Ctrl-C cancels the order. */
     public ResumeVerb(boolean catchesInterrupt) {
         super(catchesInterrupt);
@@ -54,10 +58,18 @@ public final class ResumeVerb extends MovingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        boolean hasNode = !words.isEmpty() && !JobFilter.namesPrograms(words.getLast());
+        NodeNames nodes = NodeNames.of(node);
+        boolean hasNode = words.size() > (filter.isSet() ? 0 : 1)
+                && !ProgramWords.meanAll(words)
+                && ProgramWords.isDestination(node, nodes, words.getLast());
         List<String> jobs = hasNode ? words.subList(0, words.size() - 1) : words;
-        Targets targets = filter.usesWords(jobs) ? JobFilter.named(node, jobs) : storedJobs(node);
-        String to = hasNode ? NodeNames.of(node).resolveDestination(words.getLast()) : "best";
+        // A stored job is on no node, so --node beside named jobs can only mean their target.
+        List<String> wanted = hasNode ? List.of(words.getLast()) : jobs.isEmpty() ? List.of() : filter.takeNodes();
+        Targets targets = filter.usesWords(jobs) ? ProgramWords.resolve(node, jobs) : storedJobs(node);
+        String to = wanted.isEmpty() ? "best" : nodes.resolveDestination(String.join(",", wanted));
+        if (dryRun) {
+            return DryRun.list(this, node, targets, "resume");
+        }
         return moveEach(targets, true, job -> {
             JsonObject request = request("job-resume");
             request.addProperty("job", job);

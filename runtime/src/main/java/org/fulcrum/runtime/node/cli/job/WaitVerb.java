@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.text.DurationConverter;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
@@ -48,7 +49,7 @@ public final class WaitVerb extends Verb {
     @Parameters(
             paramLabel = "JOB",
             arity = "0..*",
-            description = "Id of the job, slurm/ID, or PID or NODE:PID of one of its processes.")
+            description = "The jobs: ids, Slurm ids, names, PIDs of their processes, or all.")
     private List<String> words = new ArrayList<>();
 
     @Mixin
@@ -67,11 +68,11 @@ public final class WaitVerb extends Verb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        Targets jobs = filter.usesWords(words) ? JobFilter.named(node, words) : selected(node);
+        Targets jobs = filter.usesWords(words) ? ProgramWords.resolve(node, words) : selected(node);
         // A pid names its job only while the process lives, so all jobs are found first.
         Map<String, JsonObject> answers = new HashMap<>();
         for (String job : jobs.names()) {
-            answers.put(job, node.ask(question(job), Verb::ignoreProgress));
+            answers.put(job, node.ask(ProgramWords.question(job), Verb::ignoreProgress));
         }
         node.close(); // a user has only 64 connections, and `fulcrum run` needs them
         forEach(jobs, job -> {
@@ -93,15 +94,8 @@ public final class WaitVerb extends Verb {
                 awaited.map(job -> Tables.text(job, "id")).toList(), "no job fits the filters; see `fulcrum jobs`");
     }
 
-    /** Returns the request for one job. */
-    static JsonObject question(String job) {
-        JsonObject request = request("jobs");
-        request.addProperty("job", job);
-        return request;
-    }
-
     private int await(String job, JsonObject firstAnswer) throws IOException {
-        JsonObject request = question(job);
+        JsonObject request = ProgramWords.question(job);
         JsonObject answer = firstAnswer;
         if (!isOk(answer)) {
             return printRefusal(answer);

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.node.cli.job.MovingVerb;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.table.ProcessTable;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
@@ -35,7 +36,7 @@ public final class CancelVerb extends Verb {
     @Parameters(
             arity = "0..*",
             paramLabel = "PID|NODE:PID|JOB",
-            description = "The processes, or jobs by their ids or by one of their processes.")
+            description = "The processes, or jobs by their ids, their names or one of their processes.")
     private List<String> words = List.of();
 
     @Mixin
@@ -44,7 +45,7 @@ public final class CancelVerb extends Verb {
     @Override
     protected int run(LocalClient node) throws IOException {
         return forEach(
-                filter.usesWords(words) ? JobFilter.named(node, words) : moving(node),
+                filter.usesWords(words) ? ProgramWords.resolve(node, words) : moving(node),
                 program -> cancel(node, program));
     }
 

@@ -5,10 +5,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import org.fulcrum.runtime.input.YesNo;
-import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
+import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +54,9 @@ public final class ClassVerb extends Verb {
     @Parameters(
             arity = "0..*",
             hideParamSyntax = true,
-            paramLabel = "[PID|NODE:PID]... [urgent|normal|overdue]",
+            paramLabel = "[JOB|PID|NODE:PID]... [urgent|normal|overdue]",
             description =
-                    "The processes, unless filters select them; then the new class. In NODE:PID, NODE is the home node.")
+                    "The jobs or processes, unless filters select them; then the new class. In NODE:PID, NODE is the home node.")
     private List<String> words = List.of();
 
     @Mixin
@@ -79,7 +80,9 @@ public final class ClassVerb extends Verb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        boolean hasClass = words.size() > (filter.isSet() ? 0 : 1) && !JobFilter.namesPrograms(words.getLast());
+        boolean hasClass = words.size() > (filter.isSet() ? 0 : 1)
+                && (words.getLast().matches("(?i)urgent|normal|overdue")
+                        || !ProgramWords.namesPrograms(node, words.getLast()));
         JsonObject request = request("terms");
         if (hasClass) {
             request.addProperty("class", words.getLast().toLowerCase(Locale.ROOT));
@@ -90,9 +93,8 @@ public final class ClassVerb extends Verb {
         if (otherClusters != null) {
             request.addProperty("others", otherClusters);
         }
-        return forEach(
-                filter.processTargets(this, node, words.subList(0, words.size() - (hasClass ? 1 : 0))),
-                process -> change(node, process, request));
+        Targets programs = filter.targets(this, node, words.subList(0, words.size() - (hasClass ? 1 : 0)));
+        return forEach(filter.processesOf(this, node, programs), process -> change(node, process, request));
     }
 
     private int change(LocalClient node, String process, JsonObject request) throws IOException {

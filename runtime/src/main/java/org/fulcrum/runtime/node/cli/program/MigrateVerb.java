@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.fulcrum.runtime.input.Durations;
+import org.fulcrum.runtime.node.cli.job.DryRun;
 import org.fulcrum.runtime.node.cli.job.MovingVerb;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.table.ProcessTable;
 import org.fulcrum.runtime.node.cli.text.CommandException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
@@ -26,10 +28,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "migrate",
-        description = "Moves a process to another node, to its home node, or to the best node for it now.",
+        description = "Live-migrates a job or a single process to another node.",
         footer = {
             "",
-            "Without --job, the files, pipes, terminal and pid of the process stay at its home node.",
+            "JOB is the id, the Slurm id or the name of a job. A job leaves its old node completely.",
+            "A single process leaves its files, pipes, terminal and pid at its home node.",
             "The memory is copied while the process runs. Ctrl-C or `fulcrum cancel` cancels the move.",
             "",
             "Exit status: 0 the process runs at the target; 1 refused or rolled back. After status 1, the process",
@@ -37,6 +40,8 @@ import picocli.CommandLine.Parameters;
             "Several processes move one after the other. The status is 3 if only some of them have moved.",
             "",
             "Examples:",
+            "  fulcrum migrate render n2",
+            "  fulcrum migrate slurm/1234 best",
             "  fulcrum migrate 4711 n2",
             "  fulcrum migrate n3:4711 home",
             "  fulcrum migrate 4711 4712 n2",
@@ -52,9 +57,9 @@ public final class MigrateVerb extends MovingVerb {
     @Parameters(
             arity = "1..*",
             hideParamSyntax = true,
-            paramLabel = "[PID|NODE:PID]... NODE|home|best",
+            paramLabel = "[JOB|PID|NODE:PID]... NODE|home|best",
             description =
-                    "The processes, unless filters select them; then the target. In NODE:PID, NODE is the home node.")
+                    "The jobs or processes, unless filters select them; then the target. In NODE:PID, NODE is the home node.")
     private List<String> words = List.of();
 
     @Mixin
@@ -73,10 +78,8 @@ public final class MigrateVerb extends MovingVerb {
             description = "Allow a target that lacks instructions the program may use. SIGILL may kill it there.")
     private boolean allowCpuMismatch;
 
-    @Option(
-            names = "--job",
-            description = "Give a whole job a new home. Name the job by its id or by one of its processes.")
-    private boolean job;
+    @Option(names = "--dry-run", description = "Only check the migration, as `fulcrum explain` does.")
+    private boolean dryRun;
 
     @Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.")
     private boolean nohup;
@@ -95,9 +98,6 @@ public final class MigrateVerb extends MovingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        if (nohup && !job) {
-            return fail(ExitStatus.USAGE, "--nohup requires --job");
-        }
         OptionalLong pauseMillis = pauseMillis();
         List<String> programs = words.subList(0, words.size() - 1);
         if (programs.isEmpty() && !filter.isSet()) {
@@ -105,7 +105,13 @@ public final class MigrateVerb extends MovingVerb {
         }
         String to = NodeNames.of(node).resolveDestination(words.getLast());
         Set<String> arrived = new HashSet<>();
-        Targets targets = filter.usesWords(programs) ? JobFilter.named(node, programs) : select(node, to, arrived);
+        Targets targets = filter.usesWords(programs) ? ProgramWords.resolve(node, programs) : select(node, to, arrived);
+        if (nohup && !targets.names().stream().allMatch(filter::meansJob)) {
+            return fail(ExitStatus.USAGE, "--nohup requires --job");
+        }
+        if (dryRun) {
+            return new DryRun(this, node, to, nohup).check(targets, filter::meansJob);
+        }
         return moveEach(
                 targets,
                 wait,
@@ -125,7 +131,7 @@ public final class MigrateVerb extends MovingVerb {
 
     /** Returns the programs that the filters select, and adds those that need no move to {@code arrived}. */
     private Targets select(LocalClient node, String to, Set<String> arrived) throws IOException {
-        if (job) {
+        if (filter.meansWholeJobs()) {
             List<JsonObject> jobs = filter.runningJobs(this, node);
             jobs.stream()
                     .filter(row -> Tables.text(row, "home").equals(to))
@@ -141,6 +147,7 @@ public final class MigrateVerb extends MovingVerb {
     }
 
     private int move(LocalClient node, String process, String to, OptionalLong pauseMillis) throws IOException {
+        boolean job = filter.meansJob(process);
         JsonObject request = request(job ? "job-migrate" : "migrate");
         request.addProperty(job ? "job" : "process", process);
         request.addProperty("nohup", nohup);

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "mpirun",
         mixinStandardHelpOptions = true,
-        description = "Runs a job of Open MPI or MPICH whose ranks Fulcrum can move. Same as fulcrum-mpirun.",
+        description = "Runs an Open MPI or MPICH job whose ranks can migrate. Same as fulcrum-mpirun.",
         footer = {
             "",
             "Each rank is a managed process. It moves alone, while the other ranks continue. All words except the",

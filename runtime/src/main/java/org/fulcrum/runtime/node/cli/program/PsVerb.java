@@ -10,6 +10,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.node.cli.job.JobsVerb;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.ProcessFilter;
+import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.table.ListingVerb;
 import org.fulcrum.runtime.node.cli.table.ProcessTable;
 import org.fulcrum.runtime.node.cli.text.CommandException;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "RESIDENCY  UNREACHABLE means that the host or the home node does not respond; the program may still run",
-            "CPU        processor time over the last second where the process runs, percent of one core",
+            "CPU        CPU time over the last second where the process runs, percent of one core",
             "RESIDENT   memory where the process runs",
             "FORWARDED  number of system calls that the home node has executed for the process",
             "CLASS      class set by `fulcrum class`; ! means that nodes may not move the process automatically",
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "--lanes shows how local processes exchange messages through DiCOM, for example the ranks of Open MPI:",
             "memory     both processes are on this node",
             "express    direct connection between two nodes",
-            "carrier    through the runtimes of two nodes",
+            "carrier    through the daemons of two nodes",
             "",
             "Examples:",
             "  fulcrum ps",
@@ -47,7 +48,10 @@ import picocli.CommandLine.Parameters;
             "  fulcrum ps --all --json | jq '.[] | select(.residency == \"AWAY\") | .pid'"
         })
 public final class PsVerb extends ListingVerb {
-    @Parameters(paramLabel = "PID|NODE:PID", arity = "0..*", description = "Show only these processes.")
+    @Parameters(
+            paramLabel = "JOB|PID|NODE:PID",
+            arity = "0..*",
+            description = "Show only these processes, or the processes of these jobs.")
     private List<String> words = new ArrayList<>();
 
     @Mixin
@@ -80,8 +84,8 @@ public final class PsVerb extends ListingVerb {
     private int showProcesses(LocalClient node) throws IOException {
         JsonObject answer = require(node, request("snapshot"));
         JsonObject snapshot = answer.getAsJsonObject("snapshot");
-        Set<String> named = named(node, Tables.text(snapshot, "self"));
-        List<JsonObject> processes = filter.processes(this, node, answer, !named.isEmpty()).stream()
+        Set<String> named = ProgramWords.meanAll(words) ? Set.of() : named(node, Tables.text(snapshot, "self"));
+        List<JsonObject> processes = filter.processes(this, node, answer, !words.isEmpty()).stream()
                 .filter(process -> named.isEmpty() || named.contains(ProcessTable.id(process)))
                 .toList();
         printRows(ProcessTable.COLUMNS, processes, JobFilter.isOwn(answer), List.of());
@@ -102,7 +106,7 @@ public final class PsVerb extends ListingVerb {
     }
 
     private Set<String> named(LocalClient node, String self) throws IOException {
-        return JobFilter.named(node, words).names().stream()
+        return filter.processesOf(this, node, ProgramWords.resolve(node, words)).names().stream()
                 .map(word -> ProcessKey.parse(word, self)
                         .orElseThrow(() -> CommandException.usage(
                                 "'" + word + "' is neither PID nor NODE:PID; --name selects by name"))

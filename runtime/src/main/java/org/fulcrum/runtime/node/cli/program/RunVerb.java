@@ -16,18 +16,19 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  fulcrum run -- xz -T2 big.tar",
-            "  fulcrum run --native -- ./simulate   use all features of this processor; other nodes may lack some",
+            "  fulcrum run --native -- ./simulate   use all features of this CPU; other nodes may lack some",
             "  fulcrum run --best -- ./render       run on the best node for the program",
             "  fulcrum run --home best -- job.sh    remote start on the best node; needs a shared working directory",
+            "  fulcrum run --protect 10m -- job.sh </dev/null >out 2>&1   restart from a checkpoint after a crash",
             "  fulcrum run --no-auto -- python3 compute.py"
         })
 public final class RunVerb implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "[FLAGS] -- PROG ARGS",
-            description =
-                    "Flags of fulcrum-run (--portable, --native, --best, --home best|here, --no-auto,"
-                            + " --name NAME, --nodes LIST|N, --other-clusters, --or-else-run), then the program and its arguments.")
+            description = "Flags of fulcrum-run (--portable, --native, --best, --home best|here, --no-auto,"
+                    + " --name NAME, --nodes LIST|N, --protect TIME, --protect-except PATH, --other-clusters,"
+                    + " --or-else-run, --if-possible), then the program and its arguments.")
     private List<String> words = List.of();
 
     @Override

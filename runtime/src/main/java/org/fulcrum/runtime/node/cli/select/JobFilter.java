@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.input.NamePattern;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.cli.table.ProcessTable;
@@ -24,8 +22,6 @@ import picocli.CommandLine.Option;
 
 /** The options that select jobs. A program must fit all of them. */
 public class JobFilter {
-    private static final Pattern PROGRAM = Pattern.compile("(.+:)?[0-9]+|j-[a-z0-9]+(/.+)?|slurm/.+");
-
     private static final List<String> JOB_STATES =
             List.of("running", "moving", "stored", "in-doubt", "unreachable", "ended", "lost", "merged");
 
@@ -54,6 +50,28 @@ public class JobFilter {
             description = "Select by the STATE of jobs, or by the RESIDENCY of processes.")
     private List<String> states = new ArrayList<>();
 
+    @Option(
+            names = "--job",
+            description = "Act on whole jobs, also if a PID names them. The id or name of a job implies this.")
+    private boolean wholeJobs;
+
+    /** Returns whether the user has given {@code --job}. */
+    public final boolean meansWholeJobs() {
+        return wholeJobs;
+    }
+
+    /** Returns whether a resolved word stands for a whole job. */
+    public final boolean meansJob(String id) {
+        return wholeJobs || ProgramWords.isJob(id);
+    }
+
+    /** Removes the option {@code --node} from the filters, and returns its values. */
+    public final List<String> takeNodes() {
+        List<String> taken = nodeLists;
+        nodeLists = new ArrayList<>();
+        return taken;
+    }
+
     /** Returns whether the user has given a filter. */
     public boolean isSet() {
         return mine || !users.isEmpty() || hasNames() || hasNodes() || !states.isEmpty();
@@ -81,7 +99,7 @@ public class JobFilter {
 
     final Predicate<JsonObject> userTest(JsonObject answer) {
         Predicate<JsonObject> isOwn = isOwn(answer);
-        List<String> names = splitAtCommas(users);
+        List<String> names = ProgramWords.splitAtCommas(users);
         return row -> !mine && users.isEmpty()
                 || mine && isOwn.test(row)
                 || names.contains(row.get("user").getAsString());
@@ -103,7 +121,12 @@ public class JobFilter {
     }
 
     final Predicate<String> stateTest(List<String> known) {
-        return FilterWords.anyOf(splitAtCommas(states), known, "state");
+        return FilterWords.anyOf(
+                ProgramWords.splitAtCommas(states).stream()
+                        .map(word -> word.equalsIgnoreCase("hibernated") ? "stored" : word)
+                        .toList(),
+                known,
+                "state");
     }
 
     /** Warns of unknown nodes, because their programs would be missing without a hint. */
@@ -158,7 +181,7 @@ public class JobFilter {
 
     /** Returns the jobs that the words name, or else the selected jobs that have not ended. */
     public final Targets jobTargets(Verb verb, LocalClient node, List<String> words) throws IOException {
-        return usesWords(words) ? named(node, words) : idsOf(runningJobs(verb, node));
+        return usesWords(words) ? ProgramWords.resolve(node, words) : idsOf(runningJobs(verb, node));
     }
 
     /** Returns those of {@link #otherJobs} that have not ended. */
@@ -175,38 +198,18 @@ public class JobFilter {
                 "no running job fits the filters; see `fulcrum jobs`");
     }
 
-    /** Returns true for words, and false for filters. Refuses both, and neither. */
+    /** Returns true for words, and false for filters or {@code all}. Refuses both, and neither. */
     public final boolean usesWords(List<String> words) {
+        if (ProgramWords.meanAll(words)) {
+            return false;
+        }
         if (isSet() == !words.isEmpty()) {
             throw CommandException.usage(
                     isSet()
                             ? "give either programs or filters, not both"
-                            : "a program is missing; give its id, or a filter such as --user or --name");
+                            : "a program is missing; give its id or name, or a filter such as --user or --name");
         }
         return !isSet();
-    }
-
-    /** Returns whether a word has the form of processes or jobs. */
-    public static boolean namesPrograms(String word) {
-        return Stream.of(word.split(",", -1)).allMatch(PROGRAM.asMatchPredicate());
-    }
-
-    /** Returns the programs that words name. A word can be a list with commas. */
-    public static Targets named(LocalClient node, List<String> words) throws IOException {
-        List<String> programs = splitAtCommas(words);
-        for (String word : programs) {
-            // A wrong word in a list must stop the command before it has done anything.
-            if (programs.size() > 1 && !namesPrograms(word)) {
-                throw CommandException.usage("'" + word + "' is neither PID, nor NODE:PID, nor a job");
-            }
-        }
-        NodeNames nodes = programs.stream().anyMatch(word -> word.contains(":")) ? NodeNames.of(node) : new NodeNames();
-        return new Targets(programs.stream().map(nodes::resolveProgram).toList(), programs.size() > 1);
-    }
-
-    /** Keeps empty parts. Otherwise, {@code --user "$A,$B"} with empty variables would select all users. */
-    private static List<String> splitAtCommas(List<String> words) {
-        return words.stream().flatMap(word -> Stream.of(word.split(",", -1))).toList();
     }
 
     /** Returns the result of a selection, or ends the verb with a message if it is empty. */

@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -62,8 +63,7 @@ public final class ProcessFilter extends JobFilter {
 
         return Tables.objects(answer, "jobs").stream()
                 .filter(this::fitsGivenName)
-                .flatMap(job -> Tables.objects(job, "processes").stream()
-                        .map(process -> Tables.text(job, "home") + ":" + Tables.text(process, "pid")))
+                .flatMap(ProgramWords::processesIn)
                 .collect(Collectors.toSet());
     }
 
@@ -77,11 +77,24 @@ public final class ProcessFilter extends JobFilter {
                 .toList();
     }
 
-    /** Returns the processes that the words name, or else the selected processes. */
-    public Targets processTargets(Verb verb, LocalClient node, List<String> words) throws IOException {
+    /** Returns the processes and jobs that the words name, or else the selected ones. */
+    public Targets targets(Verb verb, LocalClient node, List<String> words) throws IOException {
+        if (meansWholeJobs()) {
+            return jobTargets(verb, node, words);
+        }
         return usesWords(words)
-                ? named(node, words)
+                ? ProgramWords.resolve(node, words)
                 : targetsOf(living(verb, node, verb.require(node, Verb.request("snapshot"))));
+    }
+
+    /** Replaces each job by its processes. */
+    public Targets processesOf(Verb verb, LocalClient node, Targets programs) throws IOException {
+        List<String> processes = new ArrayList<>();
+        for (String id : programs.names()) {
+            processes.addAll(meansJob(id) ? ProgramWords.processesOf(verb, node, id) : List.of(id));
+        }
+        return new Targets(
+                processes, programs.isList() || programs.names().stream().anyMatch(this::meansJob));
     }
 
     /** Returns the ids of selected processes. Ends the verb if there are none. */

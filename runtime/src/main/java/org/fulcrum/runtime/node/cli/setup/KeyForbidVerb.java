@@ -31,7 +31,9 @@ final class KeyForbidVerb extends Verb {
     @Parameters(paramLabel = "NODE|PERSON", description = "The name.")
     private String name = "";
 
-    @Option(names = "--plan", description = "Only show which programs would end.")
+    @Option(
+            names = {"--plan", "--dry-run"},
+            description = "Only show which programs would end.")
     private boolean plan;
 
     @Override

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
             "                 directory for data that must survive a reboot, and for programs that the node starts",
             "                 (/var/lib/fulcrum)",
             "  metrics.port   TCP port of /metrics for Prometheus (off); metrics.address is its address (bind.address)",
-            "  cpu.hide       processor features that the node treats as missing (none)",
+            "  cpu.hide       CPU features that the node treats as missing (none)",
             "  kernel.hide    kernel features that the node treats as missing (none)",
             "  role           node, or observer for a member that runs no processes (node)",
             "  cluster.key    file from `fulcrum key new`; without it, only loopback (/etc/fulcrum/cluster.key)",

@@ -10,7 +10,9 @@ public final class DurationConverter implements CommandLine.ITypeConverter<Durat
     public Duration convert(String text) {
         // For drain, a negative number has always meant no limit.
         return Durations.parseSeconds(text.strip().replaceFirst("^-[0-9]+$", "0"))
-                .orElseThrow(() -> new CommandLine.TypeConversionException(
-                        "'" + text + "' must be a number of seconds, or a time such as 90s, 5m or 1h30m"));
+                .orElseThrow(
+                        () -> new CommandLine.TypeConversionException(
+                                "'" + text
+                                        + "' must be a number of seconds, or a time such as 90s, 5m or 1h30m, or as in Slurm, 1:30:00"));
     }
 }

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.cli.text;
 
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -28,7 +29,7 @@ public final class TimeConverter implements CommandLine.ITypeConverter<Instant> 
                                         + "' must be an age such as 30m or 1h30m, today, yesterday, or a time such as 2026-03-01 12:00"));
     }
 
-    /** A time without a zone is in the zone of {@code now}. */
+    /** A time without a zone is in the zone of {@code now}. A time without a day is of today, as for sacct. */
     static Optional<Instant> parse(String text, ZonedDateTime now) {
         Matcher time = TIME.matcher(text);
         try {
@@ -37,6 +38,9 @@ public final class TimeConverter implements CommandLine.ITypeConverter<Instant> 
                         .atTime(time.group(2) == null ? LocalTime.MIDNIGHT : LocalTime.parse(time.group(2)))
                         .atZone(time.group(3) == null ? now.getZone() : ZoneId.of(time.group(3)))
                         .toInstant());
+            }
+            if (text.matches("\\d\\d:\\d\\d(:\\d\\d)?")) {
+                return Optional.of(now.with(LocalTime.parse(text)).toInstant());
             }
             return switch (text.toLowerCase(Locale.ROOT)) {
                 case "now" -> Optional.of(now.toInstant());
@@ -47,11 +51,16 @@ public final class TimeConverter implements CommandLine.ITypeConverter<Instant> 
                             .minusDays(1)
                             .atStartOfDay(now.getZone())
                             .toInstant());
-                default ->
-                    Durations.parse(text.replaceFirst("(?i)^-| ago$", "")).map(now.toInstant()::minus);
+                default -> age(text).map(now.toInstant()::minus);
             };
         } catch (DateTimeException wrong) {
             return Optional.empty();
         }
+    }
+
+    /** Slurm's formats count only if the text is marked as an age, because 03-01 looks like a day. */
+    private static Optional<Duration> age(String text) {
+        String length = text.replaceFirst("(?i)^(now)?-| ago$", "");
+        return length.equals(text) ? Durations.parseUnits(text) : Durations.parse(length);
     }
 }

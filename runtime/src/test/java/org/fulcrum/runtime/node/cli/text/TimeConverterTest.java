@@ -15,6 +15,8 @@ class TimeConverterTest {
     @ParameterizedTest
     @CsvSource({
         "1h30m, 2026-03-02T07:30:00Z",
+        "09:30, 2026-03-02T08:30:00Z",
+        "now-1:30:00, 2026-03-02T07:30:00Z",
         "2d, 2026-02-28T09:00:00Z",
         "Today, 2026-03-01T23:00:00Z",
         "2026-03-01, 2026-02-28T23:00:00Z",
@@ -28,7 +30,7 @@ class TimeConverterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "1h30", "2026-13-01", "2026-03-01 25:00", "2026-03-01 12:00 Mars"})
+    @ValueSource(strings = {"", "5", "1h30", "03-01", "2026-13-01", "2026-03-01 25:00", "2026-03-01 12:00 Mars"})
     void otherTextIsRefused(String text) {
         assertEquals(Optional.empty(), TimeConverter.parse(text, NOW));
     }
