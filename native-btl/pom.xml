@@ -109,13 +109,9 @@
                         </goals>
                         <configuration>
                             <toolchain>none</toolchain>
-                            <executable>make</executable>
+                            <executable>${project.basedir}/openmpi/build.sh</executable>
                             <arguments>
-                                <argument>--no-print-directory</argument>
-                                <argument>-j2</argument>
-                                <argument>-C</argument>
-                                <argument>${project.basedir}/openmpi</argument>
-                                <argument>OUT=${project.build.directory}/native</argument>
+                                <argument>${project.build.directory}/native</argument>
                             </arguments>
                         </configuration>
                     </execution>

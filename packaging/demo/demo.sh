@@ -19,7 +19,7 @@ usage: ./fulcrum demo [--once]
 
 Starts three nodes on this machine and several programs on the first node. Opens the console and moves one program.
 Then reboots two nodes, one after the other, while a job runs on them. An MPI job outlives the node with its
-mpirun. Finally, a protected job survives a cut in power without any warning.
+mpirun. Finally, a protected job survives a power failure without any warning.
 Ctrl-C ends the demo and removes the nodes.
 
   --once   end when the picture of the console is stored

@@ -84,7 +84,7 @@ copy_programs() {
     cp "$repository"/packaging/jvm/{common,cli,node}.options "$state/lib/"
     find "$aot" -name '*.aot' -exec cp {} "$state/lib/" \; 2>/dev/null || true
     cp "$repository"/native-btl/target/native/{fulcrum-{run,java,self,mpirun,slurm},mpich-finalize.so} "$state/bin/"
-    cp -r "$repository"/native-btl/target/native/openmpi* "$state/bin/"
+    find "$repository/native-btl/target/native" -maxdepth 1 -name 'openmpi*' -exec cp -r {} "$state/bin/" \;
     cat >"$state/bin/fulcrum" <<TEXT
 #!/bin/sh
 case \${1:-} in

@@ -27,7 +27,7 @@ stage_node() {
   local home=$usr/lib/fulcrum caches
   files "$home" "$repository/runtime/target/fulcrum-runtime.jar" "$repository"/packaging/jvm/{common,cli,node}.options
   programs "$home/bin" "$native"/fulcrum-{run,mpirun,java,job,self,slurm}
-  files "$home/bin/openmpi" "$native"/openmpi/*.so
+  [ ! -d "$native/openmpi" ] || files "$home/bin/openmpi" "$native"/openmpi/*.so
   files "$home/bin" "$native/mpich-finalize.so"
   [ "${FULCRUM_OPENMPI5:-}" = no ] || "$repository/packaging/openmpi5.sh" "$home/bin"
   gcc -O2 -s -std=gnu11 -Wall -Wextra -Werror -o "$home/bin/fulcrum" "$here/fulcrum.c"
@@ -44,7 +44,8 @@ stage_node() {
   files "$usr/share/fulcrum/monitoring" "$repository"/packaging/monitoring/*
   files "$usr/share/fulcrum/slurm" "$repository"/packaging/slurm/*
   mkdir -p "$usr/share/doc/$package"
-  (cd "$repository" && tar -c docs SECURITY.md {postal,native-btl/openmpi}/README.md packaging/bench/results/*.md) |
+  (cd "$repository" && tar -c docs SECURITY.md {postal,native-btl/openmpi}/README.md packaging/bench/results/*.md \
+    runtime/src/main/resources/org/fulcrum/runtime/abi/syscalls.table) |
     tar -xC "$usr/share/doc/$package" --no-same-owner --no-same-permissions # the manual, and the pages to which it links
   add_manuals fulcrum
 }

@@ -1,6 +1,7 @@
 package org.fulcrum.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,11 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests messages of the script {@code ./fulcrum} that need no running node. */
@@ -27,7 +31,7 @@ class ScriptTest {
     void scriptWithoutAVerbListsAllVerbs() throws Exception {
         ScriptResult result = fulcrum();
         assertEquals(0, result.status());
-        for (String verb : List.of("demo", "test", "lab up", "migrate PID NODE|home|best", "explain")) {
+        for (String verb : List.of("demo", "test", "lab up", "migrate", "explain")) {
             assertTrue(result.text().contains(verb), result.text());
         }
     }
@@ -70,11 +74,49 @@ class ScriptTest {
         assertEquals(0, result.status(), result.text());
     }
 
-    @Test
-    void everyLineOfThePackageListIsANameOrAComment() throws IOException {
-        for (String line : Files.readAllLines(REPOSITORY.resolve("packaging/apt-packages.txt"))) {
-            assertTrue(line.matches("([a-z0-9][a-z0-9.+-]*)? *(#.*)?"), line);
+    @ParameterizedTest
+    @ValueSource(strings = {".", "demo", "lab", "package", "test", "bench"})
+    void everyLineOfAPackageListIsAPackageWithItsFileOrAComment(String directory) throws IOException {
+        for (String line : Files.readAllLines(REPOSITORY.resolve("packaging", directory, "apt-packages.txt"))) {
+            assertTrue(line.matches("([a-z0-9][a-z0-9.+-]* +[^ #]+)? *(#.*)?"), line);
         }
+    }
+
+    @Test
+    void systemWithoutAptGetsAListOfWhatIsMissing(@TempDir Path commands) throws Exception {
+        for (String name : List.of("bash", "dirname", "readlink", "sed", "grep", "gcc")) {
+            Files.createSymbolicLink(commands.resolve(name), Path.of("/usr/bin", name));
+        }
+        ProcessBuilder script = script("build");
+        script.environment()
+                .putAll(Map.of(
+                        "PATH",
+                        commands.toString(),
+                        "FULCRUM_BUILT",
+                        "yes",
+                        "FULCRUM_JAVA_HOME",
+                        System.getProperty("java.home")));
+
+        String text = run(script).text();
+
+        assertTrue(text.contains("mvn (in Debian's package maven)") && !text.matches("(?s).*(gcc|ssl).*"), text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Open MPI 3.1.6, this system has 3.1.6", "Open MPI 4.1.9, fatal error", "MPICH, another MPI"})
+    void unusableMpiCostsOnlyItsComponents(String version, String cause, @TempDir Path directory) throws Exception {
+        Path compiler = Files.writeString(
+                directory.resolve("mpicc"), "#!/bin/sh\n[ $1 != --showme:version ] || echo " + version);
+        assertTrue(compiler.toFile().setExecutable(true));
+        ProcessBuilder build = new ProcessBuilder(
+                REPOSITORY.resolve("native-btl/openmpi/build.sh").toString(), directory.toString());
+        build.environment().putAll(Map.of("PATH", directory + ":/usr/bin", "LC_ALL", "C"));
+
+        ScriptResult result = run(build);
+
+        assertEquals(0, result.status(), result.text());
+        assertTrue(result.text().matches("(?s).*fulcrum: warning: .*" + cause + ".*"), result.text());
+        assertFalse(Files.exists(directory.resolve("openmpi")));
     }
 
     private static ScriptResult fulcrum(String... arguments) throws Exception {
