@@ -167,6 +167,8 @@ public final class JobStore {
      */
     public List<StoreEntry> list(String jobId) throws IOException {
         return withTimeout(() -> {
+            // NFS would answer from its cache for up to a minute, and so hide the jobs that other nodes have stored.
+            Optional<FileStatus> unusedStatus = FileStatus.lookUp(RUNTIME, directory + "/.");
             requireMounted();
             List<StoreEntry> entries = readAll(jobId.isEmpty() ? "j-" : jobId + "-");
             requireMounted();
