@@ -59,9 +59,8 @@ public final class ResumeVerb extends MovingVerb {
     @Override
     protected int run(LocalClient node) throws IOException {
         NodeNames nodes = NodeNames.of(node);
-        boolean hasNode = words.size() > (filter.isSet() ? 0 : 1)
-                && !ProgramWords.meanAll(words)
-                && ProgramWords.isDestination(node, nodes, words.getLast());
+        boolean hasNode =
+                words.size() > (filter.isSet() ? 0 : 1) && ProgramWords.isDestination(node, nodes, words.getLast());
         List<String> jobs = hasNode ? words.subList(0, words.size() - 1) : words;
         // A stored job is on no node, so --node beside named jobs can only mean their target.
         List<String> wanted = hasNode ? List.of(words.getLast()) : jobs.isEmpty() ? List.of() : filter.takeNodes();

@@ -48,7 +48,9 @@ public final class ProgramWords {
 
     /** Returns whether the last word of a command is its target. A node has priority over a job of the same name. */
     public static boolean isDestination(LocalClient node, NodeNames nodes, String word) throws IOException {
-        return nodes.knows(word) || word.matches("(?i)home|best") || !namesPrograms(node, word);
+        return nodes.knows(word)
+                || word.matches("(?i)home|best")
+                || !meanAll(List.of(word)) && !namesPrograms(node, word);
     }
 
     /** Returns the ids of processes and jobs. A wrong word ends the verb before it has done anything. */
