@@ -40,7 +40,8 @@ final class SharedFilesJob {
                     lab.exec("n1", "fulcrum", "hibernate", job.id()).requireSuccess();
                     lab.exec("n1", "fulcrum", "resume", job.id(), target).requireSuccess();
                 } else {
-                    job.moveTo(target);
+                    // The first migration between emulated machines can take longer than ScriptJob.TIMEOUT.
+                    lab.exec("n3", "fulcrum", "migrate", job.id(), target).requireSuccess();
                 }
                 visits.add((visit % 2 == 0 ? "n1" : "n2") + visit);
             }
