@@ -7,27 +7,30 @@ package org.fulcrum.runtime.wire;
  *
  * <p>Home numbers its commands in the sequence field, starting at 1. The host executes them in order, and answers with
  * the same number on the same connection. When home reattaches, the sequence of OPEN is its CLOCK_BOOTTIME in ns. Of
- * two such connections, the later time wins. The payloads are:
+ * two such connections, the later time wins. MEASURE and RELEASE have the sequence 0.
+ *
+ * <p>A list begins with its number of elements (int). The payloads are:
  *
  * <pre>
  * OPEN             ticket number as 32 hex digits, text · purpose u8 · true if TLS may end, else nothing
  * OPENED           whether TLS ends, boolean
  * REFUSED, FAILED  cause text
- * PREPARE          home text · pid, pid in its namespace, lowest nice value above 0, uid, gid int
+ * PREPARE          home text · pid, pid in its namespace, lowest nice value (0 if negative), uid, gid int
  *                  · CLOCK_MONOTONIC, CLOCK_BOOTTIME, lead of CLOCK_MONOTONIC_RAW, ns long · epoch long
- *                  · files (path text · size long · HASH/STAMP text) · home's vdso · home's CPU mask
+ *                  · list of files (path text · size long · HASH/STAMP text) · home's vdso and CPU mask, bytes
  *                  · site and name of the node that will send the pages, text
- * PREPARED         tokens for the pages and for reattaching, text · paths of missing files
+ * PREPARED         tokens for the pages and for reattaching, text
+ *                  · paths of missing files, a list of texts wrapped in bytes
  *                  · time since the body's clocks were set, ns long · token for pre-copy, text
- * OUTLINE          expected address of the scratch region, long · file mappings · thread ids, int
+ * OUTLINE          expected address of the scratch region, long · list of file mappings · list of tids, int
  * REBUILD, IMAGE   the image; see ImageSection
- * RUN              nice value and limits of the frozen program
+ * RUN              nice value and limits of the frozen program, list of longs
  * CONNECT_PAGES    host text · port int · token text
  * PRECOPY          the same · target pause and time until the deadline, ms long
  * PRECOPY_STATUS,  round int · sent and remaining bytes, ms of sending and of the last scan, long
  * PRECOPIED        · percent of the time in which the body runs, int
- * MEASURED         the fields of core/precopy/MemoryUse
- * STOP             paths that the next host lacks
+ * MEASURED         the fields of core/precopy/MemoryUse, as five longs and one int
+ * STOP             paths that the next host lacks, list of texts
  * OFFER_BODY       name of the next home, text
  * CLAIM_BODY       pid of the new deputy, int · lead of the raw clock, ns long
  * BODY_OFFERED     token for PURPOSE_CLAIM after an offer, or for PURPOSE_REATTACH after a claim, text

@@ -7,7 +7,8 @@ package org.fulcrum.runtime.wire;
  *
  * <pre>
  * PROCESS      pid, scratch region, memory bounds, auxv, name, time of the capture
- * THREADS      per thread: tid, registers, signal mask, rseq, robust list, alternate stack, pending signals
+ * THREADS      per thread: tid, registers, signal mask, rseq, robust list, clear_child_tid, alternate stack,
+ *              pending signals
  * SCHEDULING   per thread: policy, niceness, affinity, timer slack
  * MAPPINGS     mappings and their advice
  * SIGNALS      signal actions, pending signals of the process
