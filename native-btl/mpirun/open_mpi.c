@@ -9,37 +9,46 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#define COMPONENT_PATH "OMPI_MCA_mca_base_component_path"
 #define NO_SHARED_TOPOLOGY "PMIX_MCA_pmix_hwloc_hole_kind"
 
 static const char job_data_reason[] = "sends job data to ranks by messages, not in a shared mapping";
 
 static const struct setting common[] = {
 	{"OMPI_MCA_pml", "ob1", "sends messages through a BTL component"},
-	{"OMPI_MCA_mpi_yield_when_idle", "1", "lets waiting ranks leave the processor to other processes"},
+	{"OMPI_MCA_mpi_yield_when_idle", "1", "lets waiting ranks leave the CPU to other processes"},
 	{"PMIX_MCA_gds", "hash", job_data_reason},
 };
 
 static const char windows_reason[] = "uses messages for one-sided communication, not shared memory";
-static const char binding_reason[] = "binds no rank to a processor, because ranks change nodes";
-static const char crowding_reason[] = "allows more ranks than processors here; they move to other nodes";
+static const char binding_reason[] = "binds no rank to a CPU, because ranks change nodes";
+static const char crowding_reason[] = "allows more ranks than CPUs here; they move to other nodes";
 
 /*
  * Returns the search path for components. The directory of Fulcrum's components is the last one, because Open MPI
  * stops its search at a directory that does not exist. On other hosts, this directory may not exist.
+ * A path from the environment is extended: the mpirun of Debian 13 sets one for every rank.
  */
 static char *component_path(const char *name)
 {
 	char *directory = beside_this_program(name);
+	const char *others = getenv(COMPONENT_PATH);
 	struct stat found;
 
 	if (stat(directory, &found) != 0 || !S_ISDIR(found.st_mode))
 		die(EXIT_NOT_FOUND, "%s: the directory with Fulcrum's Open MPI components was not found%s",
 		     directory, strcmp(name, "openmpi5") == 0 ? "; in a checkout, run packaging/openmpi5.sh" : "");
-	return formatted("SYSTEM_DEFAULT:%s", directory);
+	if (others == NULL || others[0] == '\0')
+		others = "SYSTEM_DEFAULT";
+	if (strstr(formatted(":%s:", others), formatted(":%s:", directory)) != NULL)
+		return formatted("%s", others);
+	return formatted("%s:%s", others, directory);
 }
 
 static void handle_common(const struct launch *launch, const char *components, setting_handler handle)
 {
+	const char *path = component_path(components);
+
 	handle_all(common, COUNT(common), handle);
 	/* Ranks without a node have no mailboxes. */
 	if (has_run_flag(launch, "--or-else-run"))
@@ -48,8 +57,8 @@ static void handle_common(const struct launch *launch, const char *components, s
 	else
 		handle((struct setting){"OMPI_MCA_btl", "dicom,self",
 					"connects ranks directly on all nodes; uses no shared memory except that of dicom"});
-	handle((struct setting){"OMPI_MCA_mca_base_component_path", component_path(components),
-				"finds the components of Open MPI, then those of Fulcrum"});
+	unsetenv(COMPONENT_PATH);
+	handle((struct setting){COMPONENT_PATH, path, "finds the components of Open MPI, then those of Fulcrum"});
 }
 
 /* Returns the parameter of the component odls_fulcrum for a flag of fulcrum-run. */

@@ -18,22 +18,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what fulcrum-mpirun does for the mpirun of each MPI. A script that prints its arguments plays the mpirun. */
 class RecognitionTest {
-    private static final Path LAUNCHER = Path.of("target/native/fulcrum-mpirun").toAbsolutePath();
     private static final String HYDRA = "HYDRA build details:";
 
     private final Path directory;
+    private final Path launcher;
 
-    RecognitionTest(@TempDir Path directory) {
+    /** Copies the launchers, because a build has components only for the Open MPI of its system. */
+    RecognitionTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
+        launcher = Files.copy(Path.of("target/native/fulcrum-mpirun"), directory.resolve("fulcrum-mpirun"));
+        Files.copy(Path.of("target/native/fulcrum-run"), directory.resolve("fulcrum-run"));
+        Files.createDirectory(directory.resolve("openmpi"));
     }
 
-    private Mpirun.Run run(String version, String arguments) throws IOException, InterruptedException {
+    private Mpirun.Run run(String version, String arguments, String... variables)
+            throws IOException, InterruptedException {
         Path mpirun = Files.writeString(directory.resolve("mpirun"), """
                 #!/bin/sh
                 if [ "$1" = --version ]; then echo '%s'; else echo "$OMPI_MCA_odls$UCX_TLS: $*"; fi
                 """.formatted(version));
         Files.setPosixFilePermissions(mpirun, PosixFilePermissions.fromString("rwx------"));
-        List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=" + directory, LAUNCHER.toString()));
+        List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=" + directory));
+        command.addAll(List.of(variables));
+        command.add(launcher.toString());
         command.addAll(List.of(arguments.split(" ", -1)));
         Process process = new ProcessBuilder(command).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -57,6 +64,17 @@ class RecognitionTest {
     }
 
     @Test
+    void componentPathOfTheEnvironmentIsExtendedOnce() throws Exception {
+        String foreign = "OMPI_MCA_mca_base_component_path=/usr/lib/pmix";
+        String extended = foreign + ":"
+                + Files.createDirectory(directory.resolve("openmpi5")).toRealPath();
+        for (String variable : List.of(foreign, extended)) {
+            Mpirun.Run run = run("", "--rank --mpi=openmpi5 --settings", variable);
+            assertTrue(run.lines().contains(extended), run::toString);
+        }
+    }
+
+    @Test
     void optionOverridesTheRecognition() throws Exception {
         assertTrue(run("aprun 6", "--mpi=mpich -n 2 ring").output().startsWith("tcp,self: "));
         assertEquals(2, run(HYDRA, "--mpi=cray -n 2 ring").status());
@@ -71,7 +89,7 @@ class RecognitionTest {
         "-n, -n"
     })
     void eachProgramOfMpichStartsAsARank(String arguments, String changed) throws Exception {
-        String prefix = LAUNCHER.toRealPath() + " --rank --mpi=mpich --no-auto";
+        String prefix = launcher.toRealPath() + " --rank --mpi=mpich --no-auto";
         assertEquals(
                 new Mpirun.Run(0, "tcp,self: " + changed.replace("@", prefix), ""),
                 run(HYDRA, "--no-auto " + arguments));
