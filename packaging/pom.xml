@@ -65,6 +65,8 @@
                     <environmentVariables>
                         <!-- Without the warm-up, the start of a node takes less than half of the processor time. -->
                         <FULCRUM_LAB_WARM_UP>no</FULCRUM_LAB_WARM_UP>
+                        <!-- Tests fork processes with threads on purpose. Python warns about that since 3.12. -->
+                        <PYTHONWARNINGS>ignore:This process:DeprecationWarning</PYTHONWARNINGS>
                     </environmentVariables>
                     <systemPropertyVariables>
                         <!-- Maven drops a value that consists only of this placeholder. -->

@@ -20,6 +20,8 @@ create() {
     name=${file##*/}
     [ -L "$file" ] || ln -sf "../$file" "bin/${name%-wlm}"
   done
+  # Newer daemons execute themselves without LD_LIBRARY_PATH, for example to run the Prolog.
+  patchelf --set-rpath "$root/usr/lib/x86_64-linux-gnu/slurm-wlm" bin/{slurmctld,slurmd,slurmstepd}
   mv "$root.new" "$root"
 }
 

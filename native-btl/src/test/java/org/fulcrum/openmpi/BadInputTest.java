@@ -108,7 +108,7 @@ class BadInputTest {
     private void assertJobFailsWith(String text) throws Exception {
         Run run = mpirun().awaitEnd(job());
         assertNotEquals(0, run.status());
-        assertTrue(run.errors().contains(text), run::toString);
+        assertTrue(run.errors().replace('\n', ' ').contains(text), run::toString);
     }
 
     /** Starts a job and waits until it is in the middle of its work. Returns the mailbox of the receiver. */

@@ -2,6 +2,7 @@ package org.fulcrum.openmpi;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -21,7 +22,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs the mpirun of this machine with the built components, and a fake node for their requests. */
 final class Mpirun implements AutoCloseable {
-    private static final Path COMPONENTS = Path.of("target/native/openmpi").toAbsolutePath();
+    private static final Path COMPONENTS =
+            Path.of("target/native", isVersion5() ? "openmpi5" : "openmpi").toAbsolutePath();
     private static final int MAX_SECONDS = 120;
 
     private final Path directory;
@@ -45,6 +47,17 @@ final class Mpirun implements AutoCloseable {
     Mpirun(Path directory) {
         this.directory = directory;
         this.socket = directory.resolve("node.sock");
+    }
+
+    static boolean isVersion5() {
+        try (BufferedReader output = new ProcessBuilder("mpicc", "--showme:version")
+                .redirectErrorStream(true)
+                .start()
+                .inputReader()) {
+            return output.lines().anyMatch(line -> line.contains("Open MPI 5."));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the name that mpirun uses for this machine. */

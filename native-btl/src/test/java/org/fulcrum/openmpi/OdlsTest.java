@@ -19,12 +19,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests how Open MPI starts ranks, with and without a runner. In most tests, a script replaces the launcher as the
  * runner, and logs its arguments.
  */
+@DisabledIf(value = "org.fulcrum.openmpi.Mpirun#isVersion5", disabledReason = "Open MPI 5 has no such component")
 class OdlsTest {
     private static final Path LAUNCHER = Path.of("target/native/fulcrum-run").toAbsolutePath();
     private static final Path SPAWNS = Path.of("src/test/c/spawns.c").toAbsolutePath();

@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests on which hosts Open MPI runs a job when a fake node recommends hosts. */
+@DisabledIf(value = "org.fulcrum.openmpi.Mpirun#isVersion5", disabledReason = "Open MPI 5 has no such component")
 class RasTest {
     @TempDir
     Path directory = Path.of("");
