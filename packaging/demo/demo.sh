@@ -213,6 +213,10 @@ END
 }
 
 cut_the_power_below_a_job() {
+  if [ "$(figure node)" = n3 ]; then
+    say "the counter has no checkpoints, so it leaves n3 before the power failure:  fulcrum migrate $counter home"
+    on n1 fulcrum migrate "$counter" home
+  fi
   say 'on n3: a script that adds up numbers in a file:  fulcrum run --protect 2s -- sh sum.sh'
   start_protected_job
   "$lab" off n3
@@ -230,7 +234,7 @@ start_nodes() {
   if [ -w /sys/fs/cgroup/memory ] || [ -w /sys/fs/cgroup/cgroup.subtree_control ]; then
     limit=(--memory "$(awk '/^MemTotal/ { share = int($2 / 1024 / 3); print (share < 1024 ? 1024 : share) }' /proc/meminfo)")
   else
-    echo 'this machine offers no control groups, so each node shows the memory and the pressure of the whole machine'
+    echo 'this machine offers no cgroups, so each node shows the memory and the pressure of the whole machine'
   fi
   "$lab" down
   "$lab" up --nodes 3 --while $$ "${limit[@]}"
@@ -271,6 +275,7 @@ main() {
   reboot_two_nodes
   switch_off_the_node_of_mpirun
   cut_the_power_below_a_job
+  until_deadline 20 grew_by_four "$(lines_counted)" || die 'the counter has stopped counting'
   on n1 fulcrum ps
   [ "${1:-}" != --once ] || exit 0
   say "the cluster runs until Ctrl-C. In another terminal, try for example:
