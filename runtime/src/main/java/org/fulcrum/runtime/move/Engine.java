@@ -25,6 +25,7 @@ import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.platform.SiteUser;
 
 /** Manages the processes whose home is this node, and the bodies that this node hosts. Thread-safe. */
@@ -120,6 +121,9 @@ public interface Engine {
 
     /** Sets the source of the policy's limits for moves. */
     void setLimits(Supplier<MoveLimits> limits);
+
+    /** Sets the source from which estimates get the load of a named node. */
+    void setReadings(Function<String, NodeReading> readings);
 
     /**
      * Returns whether a managed process has more rights than its user: setuid, setgid or capabilities. Only

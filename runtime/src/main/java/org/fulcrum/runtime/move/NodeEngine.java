@@ -64,6 +64,7 @@ import org.fulcrum.runtime.move.steps.Recovery;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.wire.StreamServer;
@@ -91,7 +92,7 @@ public final class NodeEngine implements Engine {
     private final MovePerformer performer;
     private final NodeJobMoves jobMoves;
     private final MoveActivities activities = new MoveActivities(this::notifyListener);
-    private final MoveEstimate estimate = new MoveEstimate();
+    private final MoveEstimate estimate;
     private volatile Consumer<Engine> changeListener = e -> {};
     private volatile Consumer<ProcessKey> descendantListener = key -> {};
     private volatile BiConsumer<String, MoveResult> moveListener = (cause, result) -> {};
@@ -100,6 +101,7 @@ public final class NodeEngine implements Engine {
     private NodeEngine(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
             throws IOException {
         this.settings = settings;
+        estimate = new MoveEstimate(settings.nodeName());
         Path programs = settings.programDirectory();
         Path vessel = NativePrograms.unpack("fulcrum-vessel", programs);
         requireFeatures(KernelProbe.probe(settings.kernelHide(), vessel));
@@ -238,6 +240,11 @@ public final class NodeEngine implements Engine {
     }
 
     @Override
+    public void setReadings(Function<String, NodeReading> readings) {
+        estimate.setReadings(readings);
+    }
+
+    @Override
     public void setLimits(Supplier<MoveLimits> limits) {
         activities.setLimits(limits);
     }
@@ -299,7 +306,7 @@ public final class NodeEngine implements Engine {
             // Must follow beginMove: the move of a job first claims a process, and then checks that it is at home.
             if (!node.equals(settings.nodeName()) && jobMoves.owns(pid)) {
                 process.endMove();
-                return refused("not-now", process(pid) + " cannot be moved now: its job gets a new home");
+                return refused("not-now", process(pid) + " cannot be moved now: its whole job is migrating");
             }
             process.setPrivilegedAtOrder(privileged);
         } catch (OperatorException e) {
@@ -335,7 +342,7 @@ public final class NodeEngine implements Engine {
             ManagedProcess process, MoveProgress progress, MoveOrder order, MoveCause cause, MoveResult outcome) {
         progress.finish(outcome);
         if (outcome.succeeded()) {
-            estimate.addMove(progress.figures());
+            estimate.addMove(MoveEstimate.Subject.PROCESS, progress.figures());
         }
         Activity activity = progress.snapshot();
         LOG.info(

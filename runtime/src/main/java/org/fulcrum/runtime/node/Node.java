@@ -238,6 +238,7 @@ public final class Node implements AutoCloseable {
         try {
             decisionLog = DecisionLog.of(config);
             engine.setLimits(() -> membership.policy().parameters().limits());
+            engine.setReadings(membership::readingOf);
             PeerEstimates peerEstimates = new PeerEstimates(Node::nowMillis, requests::exchangesProgramsWith);
             MoveOrders moves = new RootMoveOrders(config.name(), engine, requests, peerEstimates);
             ProcessSender sender = new ProcessSender(moves, peerEstimates);

@@ -33,6 +33,7 @@ import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
+import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.platform.SiteUser;
 
 /** An engine for tests. It stores processes and sends requests to its peers like a real engine, but moves nothing. */
@@ -176,6 +177,9 @@ public final class ScriptedEngine implements Engine {
     public String cancel(int pid, String by, boolean isOperator) throws OperatorException {
         throw new OperatorException("not-moving", "no move of process " + pid + " is in progress");
     }
+
+    @Override
+    public void setReadings(Function<String, NodeReading> readings) {}
 
     @Override
     public void setLimits(Supplier<MoveLimits> limits) {}

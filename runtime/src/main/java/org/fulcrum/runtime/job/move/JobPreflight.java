@@ -29,6 +29,7 @@ import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.agent.WatchedThread;
 import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.rules.MoveEstimate;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
@@ -211,10 +212,11 @@ public final class JobPreflight implements AutoCloseable {
                 memory.threads());
         return context.estimate()
                 .verdict(
+                        MoveEstimate.Subject.JOB,
                         reasons.stream().distinct().toList(),
                         live.plus(MemoryUse.frozen(bytes - live.bytes(), 0)),
                         members.size(),
-                        Optional.empty(),
+                        target.filter(place -> !place.isStorage()).map(JobDestination::name),
                         context.activities().complete(options.timing()));
     }
 

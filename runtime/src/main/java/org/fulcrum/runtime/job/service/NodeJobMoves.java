@@ -344,7 +344,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
             progress.finish(result);
         }
         if (result.succeeded() && !node.equals(Job.STORAGE)) {
-            context().estimate().addMove(progress.figures());
+            context().estimate().addMove(MoveEstimate.Subject.JOB, progress.figures());
         }
         return result;
     }

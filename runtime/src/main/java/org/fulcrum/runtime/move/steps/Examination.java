@@ -94,7 +94,8 @@ public final class Examination {
                     "frozen-copy",
                     process.node() + " cannot copy this memory while the program runs; check `fulcrum doctor` there"));
         }
-        return estimate.verdict(reasons, use.plus(MemoryUse.frozen(fileBytes, 0)), 1, node, timing);
+        return estimate.verdict(
+                MoveEstimate.Subject.PROCESS, reasons, use.plus(MemoryUse.frozen(fileBytes, 0)), 1, node, timing);
     }
 
     private Verdict examine(ManagedProcess process, Optional<String> node) throws OperatorException {

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.AccessControl;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
 
@@ -250,6 +251,15 @@ public final class Membership implements AutoCloseable {
     /** Returns the relations of this member to other sites. */
     public PartnerSites partnerSites() {
         return partnerSites;
+    }
+
+    /** Returns the latest measurements of a member, or {@link NodeReading#NONE} if it is unknown. */
+    public NodeReading readingOf(String member) {
+        return clusterState().rows().stream()
+                .filter(row -> row.name().equals(member))
+                .findFirst()
+                .map(row -> row.report().reading())
+                .orElse(NodeReading.NONE);
     }
 
     public PolicyKeeper policy() {

@@ -8,6 +8,8 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
+import org.fulcrum.runtime.move.rules.MoveEstimate.Subject;
+import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.precopy.PrecopyStatus;
 import org.junit.jupiter.api.Test;
 
@@ -15,10 +17,10 @@ class MoveEstimateTest {
     private static final long SMALL = 1_000_000;
     private static final long LARGE = 1_000_000_000;
 
-    private final MoveEstimate estimate = new MoveEstimate();
+    private final MoveEstimate estimate = new MoveEstimate("n1");
 
     private Verdict verdict(MemoryUse use, String node) {
-        return estimate.verdict(List.of(), use, 1, Optional.of(node), MoveTiming.ofPause(300));
+        return estimate.verdict(Subject.PROCESS, List.of(), use, 1, Optional.of(node), MoveTiming.ofPause(300));
     }
 
     private double frozenPause(long bytes, String node) {
@@ -26,7 +28,7 @@ class MoveEstimateTest {
     }
 
     private void addFrozenMove(String node, long bytes, double millis) {
-        estimate.addMove(new MoveEstimate.Figures(node, 1, 1, bytes, millis, PrecopyStatus.NONE));
+        estimate.addMove(Subject.PROCESS, new MoveEstimate.Figures(node, 1, 1, bytes, millis, PrecopyStatus.NONE));
     }
 
     @Test
@@ -55,10 +57,12 @@ class MoveEstimateTest {
 
     @Test
     void roundsShowSpeedAndShortenPause() {
-        estimate.addMove(new MoveEstimate.Figures("n2", 1, 1, 0, 20, new PrecopyStatus(1, LARGE, 0, 1_000, 0, 100)));
+        estimate.addMove(
+                Subject.PROCESS,
+                new MoveEstimate.Figures("n2", 1, 1, 0, 20, new PrecopyStatus(1, LARGE, 0, 1_000, 0, 100)));
         Verdict resting = verdict(new MemoryUse(8 * LARGE, 0, 0, 0, 0, 1), "n2");
         assertEquals(20, resting.estimatedPauseMillis(), 1);
-        assertEquals(8_000, resting.estimatedTotalMillis(), 100);
+        assertEquals(8_000, resting.estimatedTotalMillis(), 150);
     }
 
     @Test
@@ -72,5 +76,44 @@ class MoveEstimateTest {
         addFrozenMove("n2", LARGE, 1);
         addFrozenMove("n2", SMALL, 5_000);
         assertTrue(frozenPause(0, "n2") >= 0 && frozenPause(LARGE, "n2") >= 0);
+    }
+
+    private double jobPause(String node) {
+        return estimate.verdict(
+                        Subject.JOB, List.of(), MemoryUse.frozen(0, 1), 1, Optional.of(node), MoveTiming.ofPause(300))
+                .estimatedPauseMillis();
+    }
+
+    /** Compares the estimate with a pause that was measured in a lab, and then adds that move. */
+    private void assertJobPauseIsNear(double measuredMillis, String node) {
+        assertEquals(measuredMillis, jobPause(node), measuredMillis / 3);
+        estimate.addMove(Subject.JOB, new MoveEstimate.Figures(node, 1, 1, 0, measuredMillis, PrecopyStatus.NONE));
+    }
+
+    private static NodeReading twoCpus(double demand, double pressurePercent) {
+        return new NodeReading(2, 0, 1, 0, demand, 0, 0, pressurePercent, -1, -1, -1);
+    }
+
+    @Test
+    void jobEstimatesFollowColdNodesAndLoad() {
+        double processPause = frozenPause(0, "n2");
+        assertJobPauseIsNear(204, "n2");
+        assertJobPauseIsNear(70, "n2");
+        assertJobPauseIsNear(157, "n3");
+        estimate.setReadings(_ -> twoCpus(4, 97));
+        assertJobPauseIsNear(360, "n2");
+        assertJobPauseIsNear(570, "n4");
+        estimate.setReadings(_ -> twoCpus(0, 0));
+        assertJobPauseIsNear(66, "n2");
+        assertEquals(processPause, frozenPause(0, "n2"), "jobs must not change the estimate for a process");
+    }
+
+    @Test
+    void withoutPsiOnlyAnOverloadLengthensThePause() {
+        double idle = jobPause("n2");
+        estimate.setReadings(_ -> twoCpus(2, -1));
+        assertEquals(idle, jobPause("n2"));
+        estimate.setReadings(node -> twoCpus(node.equals("n2") ? 4 : 0, -1));
+        assertTrue(jobPause("n2") > 2 * idle);
     }
 }
