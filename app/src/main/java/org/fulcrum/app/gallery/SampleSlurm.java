@@ -33,7 +33,8 @@ final class SampleSlurm {
                     .forEach(job -> jobs.add(job(job.key().pid(), "run.sh", job.user(), snapshot.takenAt())));
             jobs.add(job(FIRST_UNMANAGED_ID + nodes.size(), "jupyter", "ada", snapshot.takenAt()));
             int processors = (int) node.cpuCount();
-            int allocated = (int) Math.min(processors, Math.ceil(node.demand()) + PROCESSORS_PER_JOB);
+            int allocated = (int)
+                    Math.min(Math.max(0, processors - node.guests()), Math.ceil(node.demand()) + PROCESSORS_PER_JOB);
             nodes.put(
                     node.name(),
                     new SlurmOverview.Node(

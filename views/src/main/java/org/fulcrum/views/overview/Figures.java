@@ -1,5 +1,6 @@
 package org.fulcrum.views.overview;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -71,11 +72,14 @@ final class Figures {
         int lost = cluster.lostPrograms().size();
         recent.update(cluster.snapshot());
         long failed = lastHour.stream().mapToInt(ClusterSample::failedMoves).sum();
-        long moves = lastHour.stream().mapToInt(ClusterSample::moves).sum()
+        long sampled = lastHour.stream().mapToInt(ClusterSample::moves).sum()
                 - failed
                 + (lastHour.isEmpty()
                         ? 0
                         : recent.succeededSince(lastHour.getLast().time()));
+        // The samples lack the moves that happened while their node was rebooting.
+        long moves = Math.max(
+                sampled, recent.succeededSince(cluster.snapshot().takenAt().minus(Duration.ofHours(1))));
         int off = cluster.snapshot().off().size();
         List<Figure> figures = new ArrayList<>(List.of(
                 new Figure(
@@ -113,7 +117,7 @@ final class Figures {
                         ClusterSample::programs),
                 new Figure(
                         "moves",
-                        "Moves, last hour",
+                        "Migrations, last hour",
                         lastHour.isEmpty() ? Formats.UNKNOWN : Formats.count(moves),
                         failed == 0 ? "" : "and " + Formats.count(failed) + " failed",
                         false,

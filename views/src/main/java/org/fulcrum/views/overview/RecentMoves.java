@@ -1,27 +1,35 @@
 package org.fulcrum.views.overview;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.ProcessKey;
 
-/** Counts the moves that no sample has counted yet. A snapshot lists only 64 moves, so the count remembers them. */
+/**
+ * Counts the moves that this console has seen. A snapshot lists only 64 moves, so the count remembers up to 20,000 of
+ * them.
+ */
 final class RecentMoves {
-    private static final Duration MAX_AGE = Duration.ofMinutes(5);
+    private static final int MAX_MOVES = 20_000;
 
-    private final Map<String, Instant> byId = new HashMap<>();
+    /** The number alone is not unique, because a node counts from 1 after its restart. */
+    private record MoveKey(long id, ProcessKey process, String target) {}
+
+    private final SequencedMap<MoveKey, Instant> byId = new LinkedHashMap<>();
 
     void update(ClusterSnapshot snapshot) {
-        byId.values().removeIf(time -> time.plus(MAX_AGE).isBefore(snapshot.takenAt()));
         for (Activity move : snapshot.activities()) {
             move.result()
                     .filter(MoveResult::succeeded)
                     .ifPresent(_ -> byId.putIfAbsent(
-                            move.process().home() + "#" + move.id(),
+                            new MoveKey(move.id(), move.process(), move.to()),
                             snapshot.takenAt().minusMillis(move.ageMillis())));
+        }
+        while (byId.size() > MAX_MOVES) {
+            byId.pollFirstEntry();
         }
     }
 

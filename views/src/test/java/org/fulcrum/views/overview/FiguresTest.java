@@ -61,4 +61,18 @@ class FiguresTest {
 
         assertEquals(1, recent.succeededSince(Samples.TAKEN_AT.minusSeconds(5)));
     }
+
+    @Test
+    void movesCountIfTheSamplesLackThem() {
+        SnapshotIndex cluster = new SnapshotIndex(new ClusterBuilder()
+                .activities(movedAgo(6_000), movedAgo(7_000))
+                .build());
+        ClusterSample afterReboot = new ClusterSample(Samples.TAKEN_AT.minusSeconds(5), 3, 12, 1, 1, 1, 3, 0, 0);
+
+        assertEquals(
+                "2",
+                Figures.of(cluster, List.of(afterReboot), new RecentMoves())
+                        .getLast()
+                        .value());
+    }
 }
