@@ -376,7 +376,7 @@ static struct texts read_order(void)
 		order = (struct texts){order.items + CARETAKER + 1, order.count - CARETAKER - 1};
 	}
 	if (length < 0 || order.count <= OWNER || strlen(order.items[KEY]) != TLS_KEY_BYTES)
-		errx(EX_USAGE, "only the runtime uses this program; use `fulcrum run --home best`");
+		errx(EX_USAGE, "only the daemon uses this program; use `fulcrum run --home best`");
 	free(word);
 	return order;
 }

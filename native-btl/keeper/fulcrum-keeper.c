@@ -154,7 +154,7 @@ int main(int argc, char **argv)
 	if (argc == 4 && strcmp(argv[1], "stub") == 0)
 		stub_run(strtoull(argv[3], NULL, 16));
 	if (argc != 4 || strcmp(argv[1], "agent") != 0)
-		errx(EX_USAGE, "only the runtime uses this program; use `fulcrum migrate --job`");
+		errx(EX_USAGE, "only the daemon uses this program; use `fulcrum migrate --job`");
 	setsid();
 	syscall(SYS_keyctl, KEYCTL_JOIN_SESSION_KEYRING, NULL); /* leaves the runtime's keys, if the kernel has keys */
 	/* A blocked SIGCHLD would stay pending in an agent that becomes a process of the job. */
@@ -164,7 +164,7 @@ int main(int argc, char **argv)
 	signal(SIGCHLD, SIG_DFL);
 	channel = (int)syscall(SYS_pidfd_getfd, syscall(SYS_pidfd_open, atoi(argv[2]), 0), atoi(argv[3]), 0);
 	if (channel < 0 || chdir("/") != 0)
-		err(EX_OSERR, "cannot take over the runtime's socket");
+		err(EX_OSERR, "cannot take over the daemon's socket");
 	dprintf(STDOUT_FILENO, "%d\n", (int)getpid());
 	keep_only(channel);
 	serve();

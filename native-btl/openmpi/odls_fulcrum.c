@@ -39,10 +39,10 @@ static struct flag {
 	bool given;
 } flags[] = {
 	{"no_auto", "--no-auto", "Move ranks only on request", false},
-	{"other_clusters", "--other-clusters", "Allow automatic moves of ranks to other sites", false},
+	{"other_clusters", "--other-clusters", "Allow automatic migrations of ranks to other sites", false},
 	{"best", "--best", "Start each rank on the node that is best for it at that time", false},
 	{"portable", "--portable", "Allow only instructions that all nodes support", false},
-	{"native", "--native", "Allow all instructions of the processor on which a rank starts", false},
+	{"native", "--native", "Allow all instructions of the CPU on which a rank starts", false},
 	{"or_else_run", "--or-else-run", "Run ranks even if no node manages them", false},
 };
 enum { FLAGS = sizeof(flags) / sizeof(flags[0]) };

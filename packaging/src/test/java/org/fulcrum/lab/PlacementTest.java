@@ -232,7 +232,7 @@ class PlacementTest {
         assertRefused(asNobody(pid, "urgent"), "only root may make a process urgent");
         assertEquals(0, asNobody(pid, "overdue").status());
         assertRefused(asNobody(pid, "normal"), "only root may end the class overdue");
-        assertRefused(asNobody(pid, "--auto off"), "only root may forbid automatic moves");
+        assertRefused(asNobody(pid, "--auto off"), "only root may forbid automatic migrations");
         lab.fulcrum("n2", "class", "n1:" + pid, "urgent").requireSuccess();
         assertEquals("urgent", onlyProcess("python3").get("class").getAsString());
         assertEquals(0, asNobody(pid, "normal").status());

@@ -15,7 +15,7 @@ final class ShownOutput {
     private static final String NAME = "\\bj-[a-z0-9]{12}\\b|\\b47\\d\\d\\b";
     private static final String TIME =
             "(?:\\d{4}-\\d\\d-\\d\\d[ T])?\\d\\d:\\d\\d(?::\\d\\d)?(?:Z| ?[+-]\\d\\d:\\d\\d)?";
-    private static final String FIGURE = "\\b\\d[\\d.,]* ?(?:(?:ms|s|min|[kKMG]?i?B)\\b|%)";
+    private static final String FIGURE = "\\b\\d[\\d.,]* ?(?:(?:ms|s|min|(?:[KMG]i)?B)\\b|%)";
     private static final Pattern PART = Pattern.compile("(?<name>" + NAME + ")|(?<time>" + TIME + ")|(?<figure>"
             + FIGURE + ")|(?<any>\\s*…\\s*)|(?<space>\\s+)|\\w+|.");
 

@@ -36,7 +36,7 @@ class PartsTest {
         try (PartsJob job = new PartsJob(
                 lab,
                 "n3",
-                "--nodes n1,n2",
+                "-N N1,N2",
                 "set -e; ssh n2 hostname >second\n" + PartsJob.STREAM + "ssh n2 hostname >>second")) {
             job.awaitFile("ready");
             job.move("n2", "n3");

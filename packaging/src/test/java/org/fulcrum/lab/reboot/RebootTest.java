@@ -77,6 +77,8 @@ class RebootTest {
         assertEquals("begins\nkept\nn2\n", Files.readString(directory.resolve("out")));
         String seen = on("n2", "fulcrum nodes; fulcrum events").requireSuccess();
         assertFalse(Pattern.compile("dead|died|drained since").matcher(seen).find(), seen);
+        String ofReboot = on("n2", "fulcrum events --kind reboot").requireSuccess();
+        assertTrue(ofReboot.contains("reboot: kernel"), seen);
     }
 
     @SecondTier

@@ -47,6 +47,17 @@ class SlurmHandoverTest extends SlurmSite {
     }
 
     @Test
+    void verbsTakeTheIdsAndNamesOfSlurm() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "--array 7", SCRIPT)) {
+            assertContains("the number stands for " + job.name(), attempt("fulcrum jobs " + job.id()));
+            assertContains("for the Slurm job, write " + job.name(), attempt("fulcrum kill " + job.id()));
+            assertContains(job.name(), run("fulcrum jobs trial"));
+            run("fulcrum migrate " + job.id() + "_7 N2");
+            assertEndsOn("n2", job);
+        }
+    }
+
+    @Test
     void jobOutlivesItsNodeAndItsDependantRuns() throws IOException {
         String pool =
                 "/usr/bin/python3 -c 'import multiprocessing as m, os, time; p = m.Pool(2); open(\"ready\", \"w\")\n"

@@ -81,7 +81,7 @@ public record ProcessTerms(Kind kind, boolean automatic, boolean otherSites) {
             }
             boolean forbidsAutomaticMoves = changed.kind == Kind.OVERDUE && current.automatic && !changed.automatic;
             return forbidsAutomaticMoves
-                    ? Optional.of("only root may forbid automatic moves of an overdue process")
+                    ? Optional.of("only root may forbid automatic migrations of an overdue process")
                     : Optional.empty();
         }
     }

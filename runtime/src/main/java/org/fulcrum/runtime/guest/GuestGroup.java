@@ -182,7 +182,7 @@ final class GuestGroup implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn(
                     LogEvent.FILE_ERROR,
-                    "cannot remove a control group, retrying at the next start of the node: {}",
+                    "cannot remove a cgroup, retrying at the next start of the node: {}",
                     e.getMessage());
         }
     }

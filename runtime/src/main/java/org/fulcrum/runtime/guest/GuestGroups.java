@@ -70,7 +70,7 @@ final class GuestGroups {
         List<Path> version1 = CgroupDirectories.directoriesOf(cgroups, mounts, controller);
         List<Path> groups = version1.isEmpty() ? CgroupDirectories.directoriesOf(cgroups, mounts, "") : version1;
         if (groups.isEmpty() || !Files.isWritable(groups.getFirst())) {
-            throw new IOException("the node has no writable control group");
+            throw new IOException("the node has no writable cgroup");
         }
         if (version1.isEmpty()) {
             enableForChildren(groups.getFirst(), controller);
@@ -81,13 +81,13 @@ final class GuestGroups {
     /** With cgroup v2, only the root group may have both processes and children with limits (cgroups(7)). */
     private static void enableForChildren(Path group, String controller) throws IOException {
         if (!KernelFiles.read(group.resolve("cgroup.controllers")).contains(controller)) {
-            throw new IOException("the control group " + group + " lacks this controller");
+            throw new IOException("the cgroup " + group + " lacks this controller");
         }
         boolean isRoot = !Files.exists(group.resolve("cgroup.type"));
         List<String> members = Files.readAllLines(group.resolve("cgroup.procs"));
         if (!isRoot && !members.isEmpty()) {
             if (!members.contains(RUNTIME_PID) || !members.stream().allMatch(GuestGroups::belongsToRuntime)) {
-                throw new IOException("the node shares the control group " + group + " with other processes");
+                throw new IOException("the node shares the cgroup " + group + " with other processes");
             }
             Path own = Files.createDirectories(group.resolve(CgroupDirectories.OWN_PROCESSES));
             for (String pid : members) {

@@ -175,14 +175,14 @@ final class BorrowedCalls implements AutoCloseable {
         boolean positional = call.nr() == Nr.PREAD64 || call.nr() == Nr.PWRITE64;
         boolean file = b != null && b.type() == BorrowedDescriptors.Type.REGULAR_FILE;
         if (b == null || !file && !positional) {
-            throw new IOException("the runtime of the home node died during call " + call.nr() + " on descriptor "
+            throw new IOException("the daemon of the home node died during call " + call.nr() + " on descriptor "
                     + call.argument(0) + "; it is unknown whether the call was executed");
         }
         long storedPosition = results.positionBefore(call);
         long currentPosition = Kernel.call(Nr.LSEEK, b.fd(), 0, SEEK_CUR);
         if (positional || currentPosition == storedPosition) {
             if (execute(call) != ANSWERED) {
-                throw new IOException("cannot repeat call " + call.nr() + ", which an earlier runtime had begun");
+                throw new IOException("cannot repeat call " + call.nr() + ", which an earlier daemon had begun");
             }
             return;
         }

@@ -63,7 +63,7 @@ public final class Main {
                 LoggerFactory.getLogger(Main.class)
                         .info(
                                 LogEvent.NODE_LIMITED,
-                                "cannot raise the runtime's priority without CAP_SYS_NICE; moves take longer on a crowded node");
+                                "cannot raise the daemon's priority without CAP_SYS_NICE; moves take longer on a crowded node");
             }
             CountDownLatch restart = CaughtSignal.listen(CaughtSignal.RESTART);
             Node node = start(liveConfig, credentials);

@@ -22,8 +22,7 @@ public enum KernelFeature {
     WAIT_KILLABLE(
             "wait-killable", "5.19", Need.FASTER, "without it, forwarded calls stop for the tracer and take longer"),
     /** The flag SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP: the kernel wakes the waiting thread on the same processor. */
-    SYNC_WAKE_UP(
-            "sync-wake-up", "6.6", Need.FASTER, "without it, forwarded calls take longer on nodes with few processors"),
+    SYNC_WAKE_UP("sync-wake-up", "6.6", Need.FASTER, "without it, forwarded calls take longer on nodes with few CPUs"),
     /** A wait for a notification of a seccomp filter ends when the last process with this filter has ended. */
     LISTENER_END("listener-end", "6.11", Need.FASTER, "without it, each forwarded call needs one more system call"),
     /** The request PAGEMAP_SCAN, which finds changed pages. */

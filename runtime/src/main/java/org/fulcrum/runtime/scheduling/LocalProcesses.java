@@ -27,7 +27,7 @@ final class LocalProcesses {
     private static final String NOT_REPORTED = "its home node has not reported it yet";
     private static final String MOVING = "it is already moving";
     private static final String NO_AUTOMATIC_MOVES =
-            "automatic moves are switched off for it, by `fulcrum run --no-auto` or `fulcrum class`";
+            "load balancing is switched off for it, by `fulcrum run --no-auto` or `fulcrum class`";
 
     private final String self;
     private final String site;

@@ -210,7 +210,7 @@ public final class NodeDrain implements AutoCloseable {
             planned.clear();
             setAvailability(new NodeAvailability(
                     State.DRAINING,
-                    "its runtime stops",
+                    "its daemon stops",
                     NodeAvailability.ITSELF,
                     Instant.ofEpochMilli(System.currentTimeMillis()),
                     programsToMove().size(),

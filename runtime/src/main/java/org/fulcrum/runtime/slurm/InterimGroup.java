@@ -120,6 +120,6 @@ public record InterimGroup(int uid, String slurmId) {
             }
             LockSupport.parkNanos(round * PAUSE_NANOS);
         }
-        throw new IOException("processes " + listing.get() + " stay in their control groups");
+        throw new IOException("processes " + listing.get() + " stay in their cgroups");
     }
 }

@@ -121,7 +121,7 @@ public record SlurmSettings(Map<String, String> values) {
             } catch (IOException | InvalidPathException unreadable) {
                 problems.add(new Problem(
                         "the " + key + " " + script + " cannot be read, so it cannot be checked",
-                        "let the runtime of this node read the file"));
+                        "let the daemon of this node read the file"));
             }
         }
         return problems;

@@ -233,7 +233,7 @@ class BorrowedCallsTest {
         results.begin(call, 0);
         IOException failure = assertThrows(IOException.class, () -> calls.completeInterrupted(call));
         assertEquals(
-                "the runtime of the home node died during call 1 on descriptor " + fd
+                "the daemon of the home node died during call 1 on descriptor " + fd
                         + "; it is unknown whether the call was executed",
                 failure.getMessage());
     }

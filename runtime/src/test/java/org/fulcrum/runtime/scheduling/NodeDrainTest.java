@@ -229,7 +229,7 @@ class NodeDrainTest {
         drain.changeAvailability(Order.CORDON, "fan", "root@n2");
         CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> moveGuestsAway(drain));
         Await.until("two programs leave", () -> startedMoves.size() == NodeDrain.MAX_IN_FLIGHT);
-        assertEquals("its runtime stops", drain.availability().reason());
+        assertEquals("its daemon stops", drain.availability().reason());
         assertEquals(3, drain.availability().remaining());
         // The third move can start as soon as one of these two has ended. It must not end here, too.
         Map.copyOf(startedMoves).forEach((guest, end) -> {

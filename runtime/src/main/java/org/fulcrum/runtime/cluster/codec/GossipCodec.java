@@ -91,7 +91,7 @@ public final class GossipCodec {
         List<Long> cpu = gossipEntry.report().map(r -> r.cpu().bits()).orElse(List.of());
         if (cpu.size() > MAX_CPU_WORDS) {
             throw new WireException(
-                    "a gossip entry has " + cpu.size() + " words of processor features, max is " + MAX_CPU_WORDS);
+                    "a gossip entry has " + cpu.size() + " words of CPU features, max is " + MAX_CPU_WORDS);
         }
         out.putLong(gossipEntry.incarnation());
         out.putLong(gossipEntry.sequence());
@@ -194,7 +194,7 @@ public final class GossipCodec {
         int siteBytes = Byte.toUnsignedInt(in.get());
         if ((flags & ~ALL_FLAGS) != 0 || unlistedProcesses < 0 || cpuWords > MAX_CPU_WORDS) {
             throw new WireException("invalid gossip entry: flags " + flags + ", " + unlistedProcesses
-                    + " unlisted processes, " + cpuWords + " words of processor features");
+                    + " unlisted processes, " + cpuWords + " words of CPU features");
         }
         requireBytes(in, nameBytes + addressBytes + siteBytes + cpuWords * Long.BYTES);
         String name = text(in, nameBytes);

@@ -36,9 +36,7 @@ public final class AdmissionRule {
             Parameters parameters) {
         if (self.availability() != Availability.OPEN || !self.canRunProcesses()) {
             return Optional.of(self.name() + " accepts no processes: it is "
-                    + (self.canRunProcesses()
-                            ? self.availability().name().toLowerCase(Locale.ROOT)
-                            : "without processors"));
+                    + (self.canRunProcesses() ? self.availability().name().toLowerCase(Locale.ROOT) : "without CPUs"));
         }
         if (!rules.mayRun(process, self.site())) {
             return Optional.of("site " + self.site() + " accepts no guests of site " + process.homeSite() + ", such as "

@@ -78,7 +78,7 @@ final class OverflowMoves {
     private static List<String> reasons(DecisionRound round, MoveCandidate move) {
         return List.of(String.format(
                 Locale.ROOT,
-                "demand here is %.2f per core, and a processor of %s is idle: the move makes other processes faster",
+                "demand here is %.2f per core, and a CPU of %s is idle: the move makes other processes faster",
                 round.self().loadPerCore(),
                 move.to().node().name()));
     }

@@ -176,7 +176,7 @@ public final class MountPlan {
 
     private static IllegalArgumentException unsupported(Line line) {
         return new IllegalArgumentException(
-                "a new home cannot repeat its mount of " + line.type() + " at " + line.point() + "/");
+                "the target node cannot repeat its mount of " + line.type() + " at " + line.point() + "/");
     }
 
     /** Returns the mounts, parents first. */

@@ -275,7 +275,7 @@ final class FileSources {
                             Obstacle.DESCRIPTOR,
                             file.pid(),
                             "it watches " + path
-                                    + "; changes by other programs are reported only if they run at the new home, and after the move");
+                                    + "; changes by other programs are reported only if they run on the target node, and after the move");
         }
         if (file.has(Use.STREAM) && agent.call(Nr.ACCESS, path, W_OK) != 0) {
             throw new Unmovable(Obstacle.STREAM, "was opened with rights that the job's user lacks");

@@ -64,7 +64,7 @@ public final class HostNames {
                                     Obstacle.HOST_NAME,
                                     pid,
                                     "an argument or variable names this node as " + name
-                                            + "; at the new home, that name no longer leads to the job"));
+                                            + "; on the target node, that name no longer leads to the job"));
         }
     }
 

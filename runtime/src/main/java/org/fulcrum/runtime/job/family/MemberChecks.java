@@ -78,7 +78,7 @@ public final class MemberChecks {
             if (RESTRICTIONS.stream()
                     .anyMatch(key -> !numbers(status, key).equals(List.of(0))
                             && !numbers(status, key).equals(numbers(model, key)))) {
-                findings.block(Obstacle.CONFINED, pid, "a new home cannot apply its seccomp filter" + REMEDY);
+                findings.block(Obstacle.CONFINED, pid, "the target node cannot apply its seccomp filter" + REMEDY);
             }
             if (Kernel.call(Nr.KCMP, pid, tid, KCMP_FILES, 0) > 0 || Kernel.call(Nr.KCMP, pid, tid, KCMP_FS, 0) > 0) {
                 findings.block(Obstacle.PROCESS, pid, "a thread has descriptors or a directory of its own" + REMEDY);
@@ -92,13 +92,14 @@ public final class MemberChecks {
                 findings.block(
                         Obstacle.CONFINED,
                         pid,
-                        "a new home cannot rebuild its root directory or its namespaces" + REMEDY);
+                        "the target node cannot rebuild its root directory or its namespaces" + REMEDY);
             }
         }
         String label = ProcFs.text(pid, "attr/current").orElse("");
         if (!isUnconfined(label)
                 && !label.equals(ProcFs.text(scope.model(), "attr/current").orElse(""))) {
-            findings.block(Obstacle.CONFINED, pid, "a new home cannot apply its label of SELinux or AppArmor" + REMEDY);
+            findings.block(
+                    Obstacle.CONFINED, pid, "the target node cannot apply its label of SELinux or AppArmor" + REMEDY);
         }
         int parent = ProcFs.parent(pid).orElse(0);
         if (IntStream.of(KCMP_VM, KCMP_FILES, KCMP_FS)

@@ -47,7 +47,7 @@ public final class MemberSettingsCalls {
         int pid = process.pid();
         SystemCalls calls = SystemCalls.in(process, process.leader());
         if (calls.call(Nr.PRCTL, PR_GET_SECUREBITS) != 0) {
-            throw new IllegalStateException("a new home cannot apply the securebits of process " + pid);
+            throw new IllegalStateException("the target node cannot apply the securebits of process " + pid);
         }
         ByteBuffer timer = struct(ITIMERVAL_BYTES);
         calls.require("getitimer", Nr.GETITIMER, 0, timer);
@@ -68,7 +68,8 @@ public final class MemberSettingsCalls {
         boolean hadCapabilities = !FileCalls.link(RUNTIME, "/proc/" + process.pid() + "/ns/user")
                 .equals(FileCalls.link(RUNTIME, "/proc/self/ns/user"));
         if ((noNewPrivileges || hadCapabilities) && LandlockProbe.hasRules(process, tid)) {
-            throw new IllegalStateException("a new home cannot apply the Landlock rules of process " + process.pid());
+            throw new IllegalStateException(
+                    "the target node cannot apply the Landlock rules of process " + process.pid());
         }
         String line = ProcFs.text(process.hostTid(tid), "comm").orElseThrow();
         return new MemberSettings.OfThread(

@@ -61,7 +61,7 @@ public final class NodeTies {
                 .ifPresent(limit -> findings.block(
                         Obstacle.CONFINED,
                         pid,
-                        "a new home cannot apply " + limit + "; move the processes one by one")));
+                        "the target node cannot apply " + limit + "; move the processes one by one")));
     }
 
     private static Stream<String> limitsOf(Agent root, Path group) {

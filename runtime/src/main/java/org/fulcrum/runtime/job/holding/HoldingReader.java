@@ -132,7 +132,7 @@ public final class HoldingReader {
                 && scope.link().isEmpty()
                 && SocketKind.isTcp(file.fd())
                 && LAUNCHERS.contains(ProcFs.status(file.first().pid(), "Name").orElse(""))) {
-            return "; a job with several nodes can move if it starts with `fulcrum run --nodes`";
+            return "; a multi-node job can move if it starts with `fulcrum run --nodes`";
         }
         return kind == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it";
     }

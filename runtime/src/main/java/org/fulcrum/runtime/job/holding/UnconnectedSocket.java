@@ -82,8 +82,8 @@ public record UnconnectedSocket(
                             socket.first().pid(),
                             "a port is open on " + (host.isAnyLocalAddress() ? "all addresses" : host.getHostAddress())
                                     + (SocketKind.isUdp(socket.fd())
-                                            ? "; later datagrams need the address of the new home, and multicasts no longer arrive"
-                                            : "; later connections need the address of the new home"));
+                                            ? "; later datagrams need the address of the target node, and multicasts no longer arrive"
+                                            : "; later connections need the address of the target node"));
         }
         return read(socket, state, List.of(), job);
     }

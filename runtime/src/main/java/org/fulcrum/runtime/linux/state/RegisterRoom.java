@@ -64,7 +64,7 @@ public final class RegisterRoom {
         for (ThreadImage t : image.threads()) {
             if (t.altStackBytes() > 0 && t.altStackBytes() < needed) {
                 throw new IllegalStateException("the program has a signal stack of " + t.altStackBytes()
-                        + " bytes, and the larger registers of this processor need " + needed
+                        + " bytes, and the larger registers of this CPU need " + needed
                         + "; choose another node");
             }
         }

@@ -73,7 +73,7 @@ public final class DeputyGuard implements AutoCloseable {
     static TraceeEnded kill(int pid) {
         LOG.warn(
                 LogEvent.PROGRAM_LOST,
-                "killing process {}: it started another program while it had to execute the runtime's code",
+                "killing process {}: it started another program while it had to execute the daemon's code",
                 pid);
         Signals.send(pid, SIGKILL);
         return new TraceeEnded(new WaitStatus(pid, SIGKILL));

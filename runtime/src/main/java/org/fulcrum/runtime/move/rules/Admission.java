@@ -112,7 +112,7 @@ public final class Admission {
     }
 
     private void addProcessorReasons(Reservation.Cpu cpu, List<Reason> reasons) {
-        String lacks = "the processor of " + settings.nodeName() + " lacks ";
+        String lacks = "the CPU of " + settings.nodeName() + " lacks ";
         List<String> missing = missingFeatures(cpu.needs());
         if (!missing.isEmpty()) {
             String text = lacks + String.join(", ", missing) + ", which the program may have chosen to use; ";
@@ -127,7 +127,7 @@ public final class Admission {
         List<String> withheld = missingFeatures(cpu.withheld());
         if (!withheld.isEmpty()) {
             reasons.add(Finding.CPU_HELD.warning(lacks + String.join(", ", withheld)
-                    + "; the program was started without these features, but code that asks the processor"
+                    + "; the program was started without these features, but code that asks the CPU"
                     + " directly may still use them"));
         }
     }

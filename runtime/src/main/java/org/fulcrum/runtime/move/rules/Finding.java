@@ -50,9 +50,7 @@ public enum Finding {
     USERFAULTFD("userfaultfd", "the process handles its own page faults", "keep the process on its node"),
     /** The process has a POSIX timer on a clock of processor time, such as CLOCK_PROCESS_CPUTIME_ID. */
     PROCESSOR_TIMER(
-            "processor-timer",
-            "a POSIX timer of the process counts processor time",
-            "use a timer that counts real time"),
+            "processor-timer", "a POSIX timer of the process counts CPU time", "use a timer that counts real time"),
     /**
      * The process has more rights than its user. This finding is only a warning for orders of people within the site.
      */
@@ -91,13 +89,13 @@ public enum Finding {
      */
     CPU_FEATURES(
             "cpu-features",
-            "the target node's processor lacks instructions that the program may use",
+            "the target node's CPU lacks instructions that the program may use",
             "start the program with `run --portable`, or accept the risk with `migrate --allow-cpu-mismatch`"),
     /** The target node's processor lacks features that the program is kept from using. Only a warning. */
     CPU_HELD(
             "cpu-held",
-            "the target node's processor lacks instructions that the program was started without; code that asks the"
-                    + " processor directly may still use them",
+            "the target node's CPU lacks instructions that the program was started without; code that asks the"
+                    + " CPU directly may still use them",
             "nothing: this is only a warning"),
     /**
      * The node's kernel lacks a feature. This finding is only a note if the node can take guests without the feature.
@@ -114,7 +112,7 @@ public enum Finding {
     /** The target node refuses a process that another node moves automatically. */
     UNWELCOME(
             "unwelcome",
-            "the target node refuses an automatic move, because its load or memory has changed",
+            "the target node refuses an automatic migration, because its load or memory has changed",
             "nothing: nodes try again with newer data"),
     /** The target node refuses a process of another site. */
     FOREIGN(

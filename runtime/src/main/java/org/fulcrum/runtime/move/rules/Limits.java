@@ -103,7 +103,7 @@ public final class Limits {
     private static String lacksDescriptors(String node) {
         return String.format(
                 Locale.ROOT,
-                "the runtime of %s is near its limit of %,d descriptors; raise LimitNOFILE of its service",
+                "the daemon of %s is near its limit of %,d descriptors; raise LimitNOFILE of its service",
                 node,
                 RuntimeLimits.maxDescriptors());
     }

@@ -243,7 +243,7 @@ public final class Preflight {
         String timers = ProcFs.text(pid, "timers").orElse("");
         if (TIMER_OF_PROCESSOR_TIME.matcher(timers).find()) {
             reasons.add(Finding.PROCESSOR_TIMER.blocker(
-                    "a POSIX timer counts processor time, which the timer cannot do for a process on another node"));
+                    "a POSIX timer counts CPU time, which the timer cannot do for a process on another node"));
         }
     }
 

@@ -158,7 +158,7 @@ public final class Recovery {
 
     private void takeOver(Journal.Entry entry) {
         if (Takeover.of(entry.kind(), exists(entry)) == Takeover.FORGET) {
-            LOG.warn(LogEvent.PROGRAM_ENDED, "process {} ended while this node's runtime was down", entry.pid());
+            LOG.warn(LogEvent.PROGRAM_ENDED, "process {} ended while this node's daemon was down", entry.pid());
             journal.forget(entry.pid());
             return;
         }
@@ -172,7 +172,7 @@ public final class Recovery {
         } catch (RuntimeException | Error e) {
             LOG.error(
                     LogEvent.INTERNAL_ERROR,
-                    "cannot take over {} after a restart of this node's runtime",
+                    "cannot take over {} after a restart of this node's daemon",
                     process.key(),
                     e);
         }
@@ -197,7 +197,7 @@ public final class Recovery {
                 if (attempt == REPAIR_ATTEMPTS) {
                     LOG.error(
                             LogEvent.INTERNAL_ERROR,
-                            "cannot resume {} after its move; a restart of the runtime tries again",
+                            "cannot resume {} after its move; a restart of the daemon tries again",
                             process.key(),
                             e);
                     return;

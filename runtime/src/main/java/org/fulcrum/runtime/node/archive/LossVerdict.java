@@ -75,7 +75,7 @@ record LossVerdict(BiPredicate<String, Long> isRefused, OutageTimeouts timeouts,
             events.accept(silenceEvent(loss, silence + describe(unreachable.size())));
         } else if (!silent && loss.silent()) {
             String cause =
-                    hasDied ? " has died: its runtime has ended without a clean stop" : " counts as dead: " + silence;
+                    hasDied ? " has died: its daemon has ended without a clean stop" : " counts as dead: " + silence;
             events.accept(deathEvent(loss, timeMillis, loss.node() + cause + describe(unreachable.size())));
         }
         lost.stream()

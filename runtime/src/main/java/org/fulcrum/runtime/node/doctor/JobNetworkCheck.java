@@ -30,9 +30,9 @@ record JobNetworkCheck(NodeConfig config, Consumer<Diagnosis> results) {
     void run(int pid) {
         List<String> missing = RightsCheck.missingCapabilities(CAPABILITIES, ProcFs.statusMask(pid, "CapEff"));
         if (!missing.isEmpty()) {
-            reportNoParts("the runtime lacks " + String.join(", ", missing), RightsCheck.CAPABILITIES_FIX);
+            reportNoParts("the daemon lacks " + String.join(", ", missing), RightsCheck.CAPABILITIES_FIX);
         } else if (hasFitAddress() && hasKernelFeatures()) {
-            results.accept(Diagnosis.ok(CHECK, "this node can have parts of jobs with several nodes"));
+            results.accept(Diagnosis.ok(CHECK, "this node can have parts of multi-node jobs"));
             NetworkExit.program().ifPresent(this::checkExit);
         }
         if (NetworkExit.program().isEmpty()) {
@@ -86,7 +86,7 @@ record JobNetworkCheck(NodeConfig config, Consumer<Diagnosis> results) {
     }
 
     private void reportNoParts(String cause, String fix) {
-        results.accept(level().of(CHECK, "this node refuses parts of jobs with several nodes: " + cause, fix));
+        results.accept(level().of(CHECK, "this node refuses parts of multi-node jobs: " + cause, fix));
     }
 
     /** Job networks are optional, unless the site gives them to the jobs of a partition. */

@@ -28,7 +28,7 @@ record MemoryCheck(Consumer<Diagnosis> results) {
                         ? Diagnosis.ok("memory", "each guest gets a memory limit")
                         : Level.WARNING.of(
                                 "memory",
-                                "guests run without a memory limit, because the node has no control group of its own",
+                                "guests run without a memory limit, because the node has no cgroup of its own",
                                 DefaultPaths.uid() == 0
                                         ? "run the node as a service with Delegate=yes, on a kernel with the memory controller"
                                         : "start the node with `systemd-run --user -p Delegate=yes`; this needs cgroup v2"));
@@ -37,7 +37,7 @@ record MemoryCheck(Consumer<Diagnosis> results) {
                 .results()
                 .forEach(limit -> results.accept(Level.WARNING.of(
                         "memory",
-                        "the %s of the runtime is limited to %d MiB, so larger guests cannot arrive"
+                        "the %s of the daemon is limited to %d MiB, so larger guests cannot arrive"
                                 .formatted(limit.group(1), Long.parseLong(limit.group(2)) >> 20),
                         "start the node without `ulimit -v`, `ulimit -d`, LimitAS= and LimitDATA=")));
     }
@@ -54,7 +54,7 @@ record MemoryCheck(Consumer<Diagnosis> results) {
         return memory.totalBytes() < machineBytes
                 ? Level.NOTE.of(
                         "memory",
-                        "a control group limits the runtime and its guests: " + text,
+                        "a cgroup limits the daemon and its guests: " + text,
                         "if this is not intended, " + raise)
                 : Diagnosis.ok("memory", text);
     }

@@ -48,7 +48,7 @@ record RightsCheck(Path sysctls, Consumer<Diagnosis> results) {
         } else {
             Stream.of(
                             "the node manages and hosts only programs of its own user, and no guests of other sites",
-                            "the runtime cannot raise its priority, so moves take longer on a crowded node",
+                            "the daemon cannot raise its priority, so moves take longer on a crowded node",
                             "a program that is away does not see changes to deleted or foreign files that it maps",
                             "shared anonymous memory moves with its unused pages, and only up to 256 MiB per mapping")
                     .forEach(text -> results.accept(
@@ -69,13 +69,13 @@ record RightsCheck(Path sysctls, Consumer<Diagnosis> results) {
         List<String> missing = missingCapabilities(CAPABILITIES, mask);
         results.accept(
                 missing.isEmpty()
-                        ? Diagnosis.ok("permissions", "the runtime has the capabilities for the programs of all users")
+                        ? Diagnosis.ok("permissions", "the daemon has the capabilities for the programs of all users")
                         : Level.ERROR.of(
-                                "permissions", "the runtime lacks " + String.join(", ", missing), CAPABILITIES_FIX));
+                                "permissions", "the daemon lacks " + String.join(", ", missing), CAPABILITIES_FIX));
     }
 
     void checkSysctls(boolean root) {
-        String noNamespaces = "the runtime cannot use user namespaces";
+        String noNamespaces = "the daemon cannot use user namespaces";
         reject("user.max_user_namespaces", "0", "15000", Level.ERROR, noNamespaces);
         reject(YAMA, "3", "0", Level.ERROR, "no program can move, and only a reboot lowers this value");
         if (!root) {

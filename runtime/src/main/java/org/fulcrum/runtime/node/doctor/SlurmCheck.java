@@ -53,14 +53,14 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
                         + " knows this node; guests use only what it has not allocated"));
         warnIf(
                 !settings.get("TaskPlugin").contains("cgroup"),
-                "without task/cgroup, Fulcrum sees neither the processors nor the memory limit of a job",
+                "without task/cgroup, Fulcrum sees neither the CPUs nor the memory limit of a job",
                 "add task/cgroup to TaskPlugin, with ConstrainCores=yes and ConstrainRAMSpace=yes");
         if (!settings.hasProlog(config.name())) {
             results.accept(Level.NOTE.of(
                     CHECK, "a job may start while guests are still leaving", "let the Prolog run fulcrum-slurm"));
         }
         if (!settings.get("JobSubmitPlugins").contains("lua")) {
-            results.accept(Level.NOTE.of(CHECK, "jobs of Slurm cannot change their node", "to allow this, " + MANUAL));
+            results.accept(Level.NOTE.of(CHECK, "Slurm jobs cannot change their node", "to allow this, " + MANUAL));
             return;
         }
         List<SlurmSettings.Problem> problems =
@@ -106,7 +106,7 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
             }
             if (!config.slurm().movablePartitions().isEmpty()) {
                 problems.add(new SlurmSettings.Problem(
-                        "jobs with several nodes move only through storage", "set checkpoint.directory"));
+                        "multi-node jobs move only through storage", "set checkpoint.directory"));
             }
         }
         if (!config.slurm().movablePartitions().isEmpty()) {

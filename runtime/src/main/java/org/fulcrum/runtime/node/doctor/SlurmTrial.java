@@ -33,7 +33,7 @@ record SlurmTrial(String node, Path socket) {
             return Level.ERROR.of(
                     CHECK,
                     "cannot try a move: " + Failures.describe(e),
-                    "run this as root on a node of Slurm whose runtime runs");
+                    "run this as root on a Slurm node whose daemon is running");
         }
     }
 
@@ -49,7 +49,7 @@ record SlurmTrial(String node, Path socket) {
                     CHECK,
                     "the trial job " + id + " does not run after 60 s: "
                             + job.map(SlurmJob::waitsFor).orElse("unknown"),
-                    "try again when this node and another one have an idle processor");
+                    "try again when this node and another one have an idle CPU");
         }
         JsonObject answer = migrate(id);
         for (int attempt = 0; attempt < 10 && new JsonPrimitive("unknown-job").equals(answer.get("code")); attempt++) {

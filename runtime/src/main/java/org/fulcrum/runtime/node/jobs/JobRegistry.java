@@ -119,7 +119,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
                                 job.keeperPid() != 0 || job.isPart() || job.uid() != uid || isClaimed(job.id()))) {
             throw new OperatorException(
                     "not-manageable",
-                    "process " + pid + " cannot become a job: it is a thread, or its tree contains the runtime,"
+                    "process " + pid + " cannot become a job: it is a thread, or its tree contains the daemon,"
                             + " a moved job or a job of another user; adopt its children instead");
         }
         // In this order, a delay between the two clocks makes the job older. A younger job would miss its first files.

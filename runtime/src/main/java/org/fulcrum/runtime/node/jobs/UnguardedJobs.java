@@ -70,7 +70,7 @@ public final class UnguardedJobs {
             try {
                 files.delete(id);
             } catch (IOException e) {
-                LOG.debug("the next runtime removes the request of job {}", id, e);
+                LOG.debug("the next daemon removes the request of job {}", id, e);
             }
         }
     }

@@ -28,7 +28,7 @@ record NodeMeters(ClusterState cluster, Credentials credentials, MeterRegistry r
                 "site",
                 credentials.self().site());
         long start = Instant.now().getEpochSecond();
-        gauge("start.time.seconds", "Start of this runtime, since 1970.", () -> start);
+        gauge("start.time.seconds", "Start of this daemon, since 1970.", () -> start);
         if (credentials.enabled()) {
             gauge(
                     "certificate.expiry.timestamp.seconds",
@@ -48,8 +48,8 @@ record NodeMeters(ClusterState cluster, Credentials credentials, MeterRegistry r
                 "gossip.age.seconds",
                 "Age of the oldest report of a node of the local site.",
                 () -> nodes().mapToLong(MemberTable.Row::ageMillis).max().orElse(0) / 1e3);
-        gauge("cpu.capacity.cores", "Processors that this node may use.", own(NodeReading::cpuCount));
-        gauge("cpu.demand.cores", "Processors that the processes of this node would use.", own(NodeReading::demand));
+        gauge("cpu.capacity.cores", "CPUs that this node may use.", own(NodeReading::cpuCount));
+        gauge("cpu.demand.cores", "CPUs that the processes of this node would use.", own(NodeReading::demand));
         gauge("memory.capacity.bytes", "Memory that this node may use.", own(NodeReading::memoryTotalBytes));
         gauge("memory.available.bytes", "Memory that is still available.", own(NodeReading::memoryAvailableBytes));
         stall("cpu", NodeReading::cpuPressurePercent);

@@ -39,7 +39,7 @@ final class ManualMoveHold {
                 ? Optional.empty()
                 : Optional.of(Reason.blocker(
                         "held",
-                        "a person moved the process %d s ago; this blocks automatic moves for speed for %d min"
+                        "a person moved the process %d s ago; this blocks automatic migrations for speed for %d min"
                                 .formatted(ageMillis / 1000, BLOCK_MILLIS / 60_000)));
     }
 }

@@ -88,7 +88,7 @@ public final class CpuSpeedMonitor implements AutoCloseable {
         } catch (IOException | RuntimeException | LinkageError failed) {
             LOG.warn(
                     LogEvent.NODE_SPEED,
-                    "cannot measure the speed of this node's processors; set `speed` in its configuration",
+                    "cannot measure the speed of this node's CPUs; set `speed` in its configuration",
                     failed);
         }
     }
@@ -102,7 +102,7 @@ public final class CpuSpeedMonitor implements AutoCloseable {
         }
         LOG.info(
                 LogEvent.NODE_SPEED,
-                "processor speed {}{}",
+                "CPU speed {}{}",
                 text(loggedSpeed),
                 stored.isPresent() ? ", as measured at an earlier start" : "");
         double storedSpeed = loggedSpeed;
@@ -151,14 +151,14 @@ public final class CpuSpeedMonitor implements AutoCloseable {
         if (currentSpeed * LOG_FACTOR < loggedSpeed) {
             LOG.warn(
                     LogEvent.NODE_SPEED,
-                    "processor speed {}, was {}: the processors are slowed down or shared with others{}",
+                    "CPU speed {}, was {}: the CPUs are slowed down or shared with others{}",
                     text(currentSpeed),
                     text(loggedSpeed),
                     thermalSigns.megahertz() > 0 ? "; at most " + thermalSigns.megahertz() + " MHz at the moment" : "");
             return currentSpeed;
         }
         if (currentSpeed > loggedSpeed * LOG_FACTOR) {
-            LOG.info(LogEvent.NODE_SPEED, "processor speed {}, was {}", text(currentSpeed), text(loggedSpeed));
+            LOG.info(LogEvent.NODE_SPEED, "CPU speed {}, was {}", text(currentSpeed), text(loggedSpeed));
             return currentSpeed;
         }
         return loggedSpeed;

@@ -52,7 +52,7 @@ final class SpeedFile {
             if (!same) {
                 LOG.info(
                         LogEvent.NODE_SPEED,
-                        "speed in {} is for other processors or an older measurement ({}), measuring again",
+                        "speed in {} is for other CPUs or an older measurement ({}), measuring again",
                         file,
                         stored.get("processor"));
                 return OptionalDouble.empty();

@@ -55,7 +55,7 @@ sealed interface HomeChoice {
             case "chosen" -> new ThisNode(true, Optional.empty());
             case "best" ->
                 node.get().slurm().isBound(caller.pid())
-                        ? new ThisNode(false, fields.optionalText("home").map(_ -> "it belongs to a job of Slurm"))
+                        ? new ThisNode(false, fields.optionalText("home").map(_ -> "it belongs to a Slurm job"))
                         : best(member, node.get().jobHosts(), caller, user);
             default -> throw new OperatorException("bad-request", "\"home\" must be best, here or chosen");
         };

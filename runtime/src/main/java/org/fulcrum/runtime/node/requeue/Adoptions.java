@@ -23,7 +23,7 @@ record Adoptions(Requeue.Context context) {
     static String advice(Job job) {
         return "its user can continue it with `sbatch "
                 + (job.hasPeers() ? "--nodes=" + job.parts().size() + " " : "") + "--export=ALL," + VARIABLE + "="
-                + Job.wholeId(job.id()) + " --wrap=false` and the options for its processors, memory and time";
+                + Job.wholeId(job.id()) + " --wrap=false` and the options for its CPUs, memory and time";
     }
 
     /**

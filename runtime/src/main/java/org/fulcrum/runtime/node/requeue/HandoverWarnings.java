@@ -42,7 +42,7 @@ final class HandoverWarnings {
                 .map(Scheduling::processorsOf)
                 .anyMatch(own -> own.length > 0 && !Arrays.equals(own, all));
         return hasBoundThread
-                ? List.of("threads are bound to single processors, and will use all processors of the new allocation")
+                ? List.of("threads are bound to single CPUs, and will use all CPUs of the new allocation")
                 : List.of();
     }
 }

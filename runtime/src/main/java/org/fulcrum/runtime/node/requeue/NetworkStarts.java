@@ -59,7 +59,7 @@ public final class NetworkStarts {
     /** Returns why a job cannot have a job network. Does not ask the controller. */
     static Optional<String> obstacle(BatchProxy proxy) {
         if (!proxy.variable("SLURM_JOB_CPUS_PER_NODE").matches("\\d+(\\(x\\d+\\))?")) {
-            return Optional.of("its nodes have different numbers of processors; submit it with --ntasks-per-node");
+            return Optional.of("its nodes have different numbers of CPUs; submit it with --ntasks-per-node");
         }
         return Optional.of("the site gives the job private directories")
                 .filter(_ -> proxy.hasOwnMounts(JobUnits.parent()));
@@ -77,7 +77,7 @@ public final class NetworkStarts {
         Job job = planned.remove(ProcessId.of(caller.pid()));
         try {
             if (job == null) {
-                throw new IOException("the runtime of this node has just restarted");
+                throw new IOException("the daemon of this node has just restarted");
             }
             SlurmJob slurmJob = SlurmController.job(job.slurmId())
                     .filter(found -> found.owner().uid() == job.uid())

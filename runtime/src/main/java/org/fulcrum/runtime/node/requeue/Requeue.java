@@ -134,7 +134,7 @@ final class Requeue {
         state.end()
                 .completeExceptionally(new OperatorException(
                         "stopping",
-                        "node " + state.context().self() + " is stopping; its next runtime continues the handover"));
+                        "node " + state.context().self() + " is stopping; its next daemon continues the handover"));
     }
 
     /** The processes of a job that still has its allocation must return to it, also while the controller is down. */

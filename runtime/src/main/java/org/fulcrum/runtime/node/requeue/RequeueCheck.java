@@ -299,7 +299,7 @@ record RequeueCheck(
                 "needs "
                         + (demands.isExclusive()
                                 ? "a whole node"
-                                : demands.processors() + (demands.processors() == 1 ? " processor" : " processors"))
+                                : demands.processors() + (demands.processors() == 1 ? " CPU" : " CPUs"))
                         + " and " + ByteSize.of(demands.memoryBytes()) + " in partition " + demands.partition()
                         + ", and Slurm has no such room on " + where
                         + (job.hasPeers() ? ", outside of reservations" : ""));

@@ -122,7 +122,7 @@ public final class SlurmJobs implements AutoCloseable {
                 tenants.update();
                 rooms.update();
             } catch (IOException | RuntimeException e) {
-                LOG.debug("cannot check the jobs of Slurm", e);
+                LOG.debug("cannot check the Slurm jobs", e);
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -310,7 +310,7 @@ public final class SlurmJobs implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn(
                     LogEvent.FILE_ERROR,
-                    "a moved Slurm job will need this runtime for its end: {}",
+                    "a moved Slurm job will need this daemon for its end: {}",
                     Failures.describe(e));
             return Optional.empty();
         }

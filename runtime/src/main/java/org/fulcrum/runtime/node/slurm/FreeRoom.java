@@ -70,8 +70,7 @@ record FreeRoom(BitSet processors, long memoryBytes, boolean hasJobs, Optional<S
                     .formatted(ByteSize.of(memoryBytes), ByteSize.of(guests.bytes)));
         }
         return hasJobs && guests.demand > processors.cardinality() + TOLERANCE
-                ? Optional.of(
-                        "Slurm leaves " + processors.cardinality() + " processors for guests, and they are in use")
+                ? Optional.of("Slurm leaves " + processors.cardinality() + " CPUs for guests, and they are in use")
                 : Optional.empty();
     }
 

@@ -102,7 +102,7 @@ public final class NodeSlurm implements SlurmAdmission, AutoCloseable {
     /** Returns Slurm's nodes and jobs for a console: one node completely, or all nodes if the name is empty. */
     public SlurmOverview overview(Visibility view, String node) throws OperatorException {
         if (!watch.isPresent()) {
-            throw new OperatorException("no-slurm", "this node is no node of Slurm");
+            throw new OperatorException("no-slurm", "this node is not a Slurm node");
         }
         return survey.overview(view, node);
     }

@@ -42,7 +42,7 @@ class AdmissionRuleTest {
             assertTrue(why.contains("accepts no processes: it is"), why);
         }
         String why = refusal(Clusters.node("self", 4, 0, 0, 8 * GB, 0), List.of(), arriving("a", "ann"), 0);
-        assertTrue(why.contains("without processors"), why);
+        assertTrue(why.contains("without CPUs"), why);
     }
 
     @Test

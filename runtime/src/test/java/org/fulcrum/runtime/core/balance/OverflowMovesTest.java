@@ -37,7 +37,7 @@ class OverflowMovesTest {
         assertEquals("here:7", first.process());
         assertEquals(Cause.LOAD, first.cause());
         assertTrue(first.paceThere() < first.paceHere() && first.gainSeconds() < 0, first::toString);
-        assertTrue(first.reasons().get(1).contains("a processor of slow is idle"), first::toString);
+        assertTrue(first.reasons().get(1).contains("a CPU of slow is idle"), first::toString);
     }
 
     @Test

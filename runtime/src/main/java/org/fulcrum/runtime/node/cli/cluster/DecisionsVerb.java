@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         description = "Shows the moves that nodes have ordered automatically, and the moves that they recommend.",
         footer = {
             "",
-            "Nodes update their recommendations every second. Automatic moves are shown as long as the home node of",
+            "Nodes update their recommendations every second. Automatic migrations are shown as long as the home node of",
             "the process stores them.",
             "",
             "Exit status: 0 done; 1 with --apply, a move was refused or rolled back.",
@@ -62,7 +62,7 @@ public final class DecisionsVerb extends Verb {
 
     private static List<String> lines(JsonArray recommendations, JsonArray moved) {
         return recommendations.isEmpty() && moved.isEmpty()
-                ? List.of("no recommended moves, and no automatic moves")
+                ? List.of("no recommended moves, and no automatic migrations")
                 : Tables.decisions(recommendations, moved);
     }
 

@@ -172,7 +172,7 @@ public final class StatusVerb extends Verb {
     }
 
     private static String resources(JsonObject figures) {
-        return "load %s on %s processors; %s of %s memory free"
+        return "load %s on %s CPUs; %s of %s memory free"
                 .formatted(
                         Amount.decimal(Tables.doubleValue(figures, "load")),
                         Amount.decimal(Tables.doubleValue(figures, "cpuCount")).replace(".00", ""),

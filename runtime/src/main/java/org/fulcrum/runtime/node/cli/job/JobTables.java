@@ -96,7 +96,7 @@ final class JobTables {
                     .map(JobRow.Slurm::away)
                     .filter(away -> away.maxBytes() > 0)
                     .ifPresent(away -> notes.add(id + ": on hosts, it has used " + Math.round(away.cpuSeconds())
-                            + " s of processor time and up to " + ByteSize.of(away.maxBytes())));
+                            + " s of CPU time and up to " + ByteSize.of(away.maxBytes())));
             if (!job.get("ended").isJsonNull()) {
                 texts(job, "scratchDirectories")
                         .forEach(path -> notes.add(

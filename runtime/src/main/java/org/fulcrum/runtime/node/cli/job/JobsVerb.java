@@ -48,7 +48,7 @@ public final class JobsVerb extends ListingVerb {
         JsonObject answer = require(node, request("jobs"));
         words = ProgramWords.meanAll(words) ? List.of() : words;
         Set<JsonElement> named = new HashSet<>();
-        for (String word : ProgramWords.resolve(node, words).names()) {
+        for (String word : ProgramWords.resolve(this, node, words).names()) {
             Tables.objects(require(node, ProgramWords.question(word)), "jobs").forEach(job -> named.add(job.get("id")));
         }
         List<JsonObject> jobs = filter.jobs(this, node, answer).stream()

@@ -36,7 +36,7 @@ public final class ResolveVerb extends Verb {
         if (resume == discard) {
             return fail(ExitStatus.USAGE, "give either --resume or --discard");
         }
-        Targets jobs = ProgramWords.resolve(node, List.of(job));
+        Targets jobs = ProgramWords.resolve(this, node, List.of(job));
         if (jobs.isList()) {
             return fail(ExitStatus.USAGE, "give one job");
         }

@@ -64,7 +64,7 @@ public final class ResumeVerb extends MovingVerb {
         List<String> jobs = hasNode ? words.subList(0, words.size() - 1) : words;
         // A stored job is on no node, so --node beside named jobs can only mean their target.
         List<String> wanted = hasNode ? List.of(words.getLast()) : jobs.isEmpty() ? List.of() : filter.takeNodes();
-        Targets targets = filter.usesWords(jobs) ? ProgramWords.resolve(node, jobs) : storedJobs(node);
+        Targets targets = filter.usesWords(jobs) ? ProgramWords.resolve(this, node, jobs) : storedJobs(node);
         String to = wanted.isEmpty() ? "best" : nodes.resolveDestination(String.join(",", wanted));
         if (dryRun) {
             return DryRun.list(this, node, targets, "resume");

@@ -68,7 +68,7 @@ public final class WaitVerb extends Verb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        Targets jobs = filter.usesWords(words) ? ProgramWords.resolve(node, words) : selected(node);
+        Targets jobs = filter.usesWords(words) ? ProgramWords.resolve(this, node, words) : selected(node);
         // A pid names its job only while the process lives, so all jobs are found first.
         Map<String, JsonObject> answers = new HashMap<>();
         for (String job : jobs.names()) {

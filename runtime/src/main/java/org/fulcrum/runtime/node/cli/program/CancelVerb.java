@@ -45,7 +45,7 @@ public final class CancelVerb extends Verb {
     @Override
     protected int run(LocalClient node) throws IOException {
         return forEach(
-                filter.usesWords(words) ? ProgramWords.resolve(node, words) : moving(node),
+                filter.usesWords(words) ? ProgramWords.resolve(this, node, words) : moving(node),
                 program -> cancel(node, program));
     }
 

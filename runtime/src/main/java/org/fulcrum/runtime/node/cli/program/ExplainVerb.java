@@ -40,7 +40,7 @@ public final class ExplainVerb extends Verb {
     @Mixin
     private ProcessFilter filter = new ProcessFilter();
 
-    @Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.")
+    @Option(names = "--nohup", description = "Detach a job from the terminals and pipes of its old node.")
     private boolean nohup;
 
     @Override

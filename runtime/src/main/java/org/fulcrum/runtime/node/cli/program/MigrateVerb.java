@@ -81,7 +81,7 @@ public final class MigrateVerb extends MovingVerb {
     @Option(names = "--dry-run", description = "Only check the migration, as `fulcrum explain` does.")
     private boolean dryRun;
 
-    @Option(names = "--nohup", description = "With --job: free the job from terminals and pipes of its old home.")
+    @Option(names = "--nohup", description = "Detach a job from the terminals and pipes of its old node.")
     private boolean nohup;
 
     @Option(
@@ -105,7 +105,8 @@ public final class MigrateVerb extends MovingVerb {
         }
         String to = NodeNames.of(node).resolveDestination(words.getLast());
         Set<String> arrived = new HashSet<>();
-        Targets targets = filter.usesWords(programs) ? ProgramWords.resolve(node, programs) : select(node, to, arrived);
+        Targets targets =
+                filter.usesWords(programs) ? ProgramWords.resolve(this, node, programs) : select(node, to, arrived);
         if (nohup && !targets.names().stream().allMatch(filter::meansJob)) {
             return fail(ExitStatus.USAGE, "--nohup requires --job");
         }

@@ -106,7 +106,7 @@ public final class PsVerb extends ListingVerb {
     }
 
     private Set<String> named(LocalClient node, String self) throws IOException {
-        return filter.processesOf(this, node, ProgramWords.resolve(node, words)).names().stream()
+        return filter.processesOf(this, node, ProgramWords.resolve(this, node, words)).names().stream()
                 .map(word -> ProcessKey.parse(word, self)
                         .orElseThrow(() -> CommandException.usage(
                                 "'" + word + "' is neither PID nor NODE:PID; --name selects by name"))

@@ -181,7 +181,7 @@ public class JobFilter {
 
     /** Returns the jobs that the words name, or else the selected jobs that have not ended. */
     public final Targets jobTargets(Verb verb, LocalClient node, List<String> words) throws IOException {
-        return usesWords(words) ? ProgramWords.resolve(node, words) : idsOf(runningJobs(verb, node));
+        return usesWords(words) ? ProgramWords.resolve(verb, node, words) : idsOf(runningJobs(verb, node));
     }
 
     /** Returns those of {@link #otherJobs} that have not ended. */

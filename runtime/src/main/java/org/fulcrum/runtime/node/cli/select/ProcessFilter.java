@@ -83,7 +83,7 @@ public final class ProcessFilter extends JobFilter {
             return jobTargets(verb, node, words);
         }
         return usesWords(words)
-                ? ProgramWords.resolve(node, words)
+                ? ProgramWords.resolve(verb, node, words)
                 : targetsOf(living(verb, node, verb.require(node, Verb.request("snapshot"))));
     }
 

@@ -54,7 +54,7 @@ public final class ProgramWords {
     }
 
     /** Returns the ids of processes and jobs. A wrong word ends the verb before it has done anything. */
-    public static Targets resolve(LocalClient node, List<String> words) throws IOException {
+    public static Targets resolve(Verb verb, LocalClient node, List<String> words) throws IOException {
         NodeNames nodes = words.stream().anyMatch(word -> word.contains(":")) ? NodeNames.of(node) : new NodeNames();
         List<String> ids = new ArrayList<>();
         for (String word : splitAtCommas(words)) {
@@ -62,6 +62,10 @@ public final class ProgramWords {
             if (!isId(id)) {
                 throw CommandException.usage("'" + word
                         + "' is neither PID nor NODE:PID, and no job has this id or name; see `fulcrum jobs`");
+            }
+            if (PROCESS.matcher(word).matches() && isJob(id) && !Terminal.isErrorTerminal()) {
+                // A script may have meant the pid of a job that has ended.
+                verb.warn("note: no job here has the pid " + word + ", so the number stands for " + id);
             }
             ids.add(id);
         }
