@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.awt.Font;
+import java.awt.Graphics2D;
+import java.awt.RenderingHints;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +25,7 @@ import javax.imageio.stream.ImageOutputStream;
 
 /** Joins pictures into an endless GIF animation. The README shows one. */
 public final class Animation {
+    private static final int CAPTION_PIXELS = 48;
     private static final String METADATA_FORMAT = "javax_imageio_gif_image_1.0";
     private static final int HUNDREDTHS_PER_PICTURE = 260;
     private static final int MIN_PICTURES = 5;
@@ -102,5 +106,19 @@ public final class Animation {
             root.appendChild(extensions);
         }
         return root;
+    }
+
+    /** Adds a line of text above the picture in a PNG file. */
+    public static void addCaption(Path file, String caption) throws IOException {
+        BufferedImage picture = ImageIO.read(file.toFile());
+        BufferedImage whole =
+                new BufferedImage(picture.getWidth(), CAPTION_PIXELS + picture.getHeight(), BufferedImage.TYPE_INT_RGB);
+        Graphics2D graphics = whole.createGraphics();
+        graphics.drawImage(picture, 0, CAPTION_PIXELS, null);
+        graphics.setRenderingHint(RenderingHints.KEY_TEXT_ANTIALIASING, RenderingHints.VALUE_TEXT_ANTIALIAS_ON);
+        graphics.setFont(new Font(Font.SANS_SERIF, Font.BOLD, CAPTION_PIXELS / 2));
+        graphics.drawString(caption, CAPTION_PIXELS / 3, CAPTION_PIXELS * 2 / 3);
+        graphics.dispose();
+        ImageIO.write(whole, "png", file.toFile());
     }
 }

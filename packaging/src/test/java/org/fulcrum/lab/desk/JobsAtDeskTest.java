@@ -11,17 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.manual.Animation;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,9 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class JobsAtDeskTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    /** A card closes the gaps between its chips after 5 s without a change. */
-    private static final Duration CARD_SETTLING = Duration.ofSeconds(7);
-
     private static final Path LOG = Path.of("target", "jobs-at-desk.log");
 
     /** A pool whose processes compute a little, and whose first process counts. */
@@ -48,15 +41,6 @@ class JobsAtDeskTest {
             import itertools, multiprocessing, time
             with multiprocessing.Pool(3) as pool:
                 for i in itertools.count(): print(i, sum(pool.map(abs, range(9))), flush=True); time.sleep(0.2)
-            """;
-
-    private static final String COMPUTATION = """
-            import multiprocessing, os
-            os.nice(19)
-            def count(start):
-                table = [n * n for n in range(start, start + 500_000)]
-                while True: sum(table)
-            multiprocessing.Process(target=count, args=[0]).start()
             """;
 
     /** Starts a job that needs nothing of its node, and returns its id. */
@@ -204,56 +188,6 @@ class JobsAtDeskTest {
             console.press("#screen-programs");
             console.read("#process-count", "1 job");
             console.pictures("part-rows");
-        }
-    }
-
-    /** Records the animation of the README. */
-    @Test
-    void busyNodesAreRebootedForTheAnimation() throws IOException {
-        try (Lab lab = Lab.upWithArguments(
-                        "physics", Map.of("FULCRUM_LAB_WARM_UP", "yes"), "--nodes", "3", "--memory", "4096");
-                ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
-            String dragged = "#job-" + start(lab, "n1", "primes", COMPUTATION);
-            start(lab, "n1", "monte-carlo", COMPUTATION);
-            start(lab, "n2", "sweep", COMPUTATION);
-            List<Path> pictures = new ArrayList<>();
-            Runnable picture = () -> {
-                pictures.add(ConsoleAtDesk.PICTURES.resolve("animation-" + pictures.size() + ".png"));
-                console.picture(pictures.getLast());
-            };
-            Runnable shot = () -> {
-                LockSupport.parkNanos(CARD_SETTLING.toNanos());
-                picture.run();
-            };
-            for (String name : List.of("primes", "monte-carlo", "sweep")) {
-                console.read("#job-" + value(lab, name, "id"), "2 processes");
-            }
-            shot.run();
-            console.drag(dragged, "#card-n3");
-            console.read(".verdict-effect", "The whole job migrates to n3");
-            shot.run();
-            console.drop();
-            console.see("#card-n3 " + dragged);
-            console.awaitGone("#card-n1 " + dragged);
-            shot.run();
-            console.press("#card-n1 .node-name");
-            console.addToSelection("#card-n2 .node-name");
-            console.press("#map-reboot");
-            console.write("#reboot-reason", "new kernel");
-            console.read("#step-n2", "1 job");
-            shot.run();
-            console.press("#reboot-confirm");
-            console.read("#card-n1 .absence", "new kernel");
-            picture.run();
-            console.read("#card-n2 .absence", "new kernel");
-            picture.run();
-            console.read("#reboot-state", "done");
-            console.read("#step-n2-" + value(lab, "sweep", "id"), "has moved to");
-            picture.run();
-            console.press("#reboot-close");
-            console.read("#job-" + value(lab, "sweep", "id"), "2 processes");
-            shot.run();
-            Animation.write(ConsoleAtDesk.PICTURES.resolve("real-reboot.gif"), pictures);
         }
     }
 
