@@ -115,6 +115,26 @@ class FullSlurmTest extends SlurmSite {
     }
 
     @Test
+    void taskKeepsItsTurnWhileTheControllerIsDown() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "--array 1-3%1", SCRIPT)) {
+            try {
+                CompletableFuture<Lab.CommandResult> move = holdAt("SLURM_REQUEUED", job);
+                run("pid=$(cat /tmp/slurmctld.pid); kill $pid; while kill -0 $pid; do sleep 0.1; done 2>/dev/null");
+                // When a later job has run, the scheduler has considered the other tasks.
+                run("sleep 16; slurmctld -L /tmp/slurmctld.log; sbatch --wait -w n3 -o /dev/null --wrap true");
+                String starts = job.text("starts");
+                release();
+                assertEquals(job.id(), starts);
+                move.join().requireSuccess();
+                job.resume();
+                awaitOutput("3", "n3", "wc -l <" + job.file("starts"));
+            } finally {
+                run("scancel --name trial");
+            }
+        }
+    }
+
+    @Test
     void taskKeepsItsTurnInItsArray() throws IOException {
         try (BatchJob job = new BatchJob(lab, "--array 1-3%1", SCRIPT)) {
             String task = run("squeue -h -t R -o %i");

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -14,14 +16,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps other jobs from taking a job's turn in its array, its licences, or its share of a limit. A requeue frees all of
- * these some seconds before the job may start again. Nothing here outlasts a runtime that dies. Used by one thread.
+ * these some seconds before the job may start again. If the runtime dies, all of this expires. Used by one thread.
  */
 final class Turn {
     private static final Logger LOG = LoggerFactory.getLogger(Turn.class);
+
+    /** The delay of other tasks during the handover. Nobody can renew it while the controller is down. */
+    private static final int HANDOVER_DELAY_SECONDS = 600;
+
+    /** Their remaining delay when the job may start again. */
     private static final int DELAY_SECONDS = 15;
+
     private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Job job;
+    private final Set<String> delayedIds = new HashSet<>();
     private OptionalLong delayedNanos = OptionalLong.empty();
     private boolean mayHavePlaceholder;
 
@@ -70,9 +79,14 @@ final class Turn {
         }
         long nowSeconds = System.currentTimeMillis() / 1000;
         for (SlurmJob sibling : SlurmController.jobs("--states=PENDING", "--jobs=" + slurmJob.arrayId())) {
-            if (mustWait(sibling, nowSeconds)) {
+            boolean delays = mustWait(sibling, nowSeconds) || delayedIds.contains(sibling.id());
+            // Another handover may have delayed the task, and will shorten that delay at its own end.
+            if (delays || sibling.isThrottled()) {
                 delayedNanos = OptionalLong.of(System.nanoTime());
-                SlurmController.update(sibling, "StartTime=now+" + DELAY_SECONDS);
+            }
+            if (delays) {
+                delayedIds.add(sibling.id());
+                SlurmController.update(sibling, "StartTime=now+" + HANDOVER_DELAY_SECONDS);
             }
         }
     }
@@ -95,5 +109,12 @@ final class Turn {
             SlurmController.cancel("--name=" + name(), "--user=" + Integer.toUnsignedString(job.uid()));
             mayHavePlaceholder = false;
         }
+        for (String id : delayedIds) {
+            Optional<SlurmJob> sibling = SlurmController.job(id).filter(SlurmJob::isPending);
+            if (sibling.isPresent()) {
+                SlurmController.update(sibling.get(), "StartTime=now+" + DELAY_SECONDS);
+            }
+        }
+        delayedIds.clear();
     }
 }
