@@ -33,6 +33,7 @@ final class Tickets {
         } else {
             SlurmController.release(job);
             queueReleased(job, ticket);
+            Turn.shortenDelays(job);
         }
     }
 

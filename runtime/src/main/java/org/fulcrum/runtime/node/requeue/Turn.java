@@ -102,6 +102,25 @@ final class Turn {
                 && Ticket.of(sibling).filter(Ticket::isOpen).isEmpty();
     }
 
+    /**
+     * Shortens the delay of the other tasks after a stored task has been queued. Any node can do this, because Slurm
+     * may reboot the task's old node before {@link #pass}.
+     */
+    static void shortenDelays(SlurmJob queued) throws IOException {
+        if (queued.arrayId().isEmpty()) {
+            return;
+        }
+        for (SlurmJob sibling : SlurmController.jobs("--states=PENDING", "--jobs=" + queued.arrayId())) {
+            long leftSeconds = sibling.times().startSeconds() - System.currentTimeMillis() / 1000;
+            if (sibling.isThrottled()
+                    && leftSeconds > DELAY_SECONDS
+                    && leftSeconds <= HANDOVER_DELAY_SECONDS + 1
+                    && Ticket.of(sibling).filter(Ticket::isOpen).isEmpty()) {
+                SlurmController.update(sibling, "StartTime=now+" + DELAY_SECONDS);
+            }
+        }
+    }
+
     /** Follows the order that lets the job start, before all others. */
     void pass() throws IOException {
         delayedNanos = OptionalLong.empty();
