@@ -9,8 +9,15 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.File;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.work.NodeClock;
+import org.fulcrum.runtime.work.SystemWork;
 import org.slf4j.Logger;
 import org.slf4j.Marker;
 
@@ -48,6 +55,32 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .areAssignableTo(Thread.class)
             .because("the caller of core provides time, threads and random numbers");
+
+    @ArchTest
+    static final ArchRule LIFECYCLE_USES_ONLY_ITS_PORTS = noClasses()
+            .that()
+            .resideInAPackage(RUNTIME + "lifecycle..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "java.nio..", "java.net..", RUNTIME + "linux..", RUNTIME + "node..", RUNTIME + "slurm..")
+            .orShould()
+            .dependOnClassesThat()
+            .belongToAnyOf(File.class, System.class, Thread.class, LockSupport.class, Executors.class, SystemWork.class)
+            .orShould()
+            .callMethod(Instant.class, "now")
+            .orShould()
+            .callMethod(NodeClock.class, "sleep", Duration.class)
+            .because("the simulation runs the real controller under virtual time");
+
+    @ArchTest
+    static final ArchRule REQUEUE_STARTS_NO_THREADS = noClasses()
+            .that()
+            .resideInAPackage(RUNTIME + "node.requeue..")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Thread.class, Executors.class, SystemWork.class)
+            .because("the controller starts all steps of a job");
 
     @ArchTest
     static final ArchRule SIMULATOR_USES_ONLY_CORE = classes()

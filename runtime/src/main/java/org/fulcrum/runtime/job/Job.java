@@ -2,6 +2,8 @@ package org.fulcrum.runtime.job;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.platform.Numbered;
 
@@ -42,6 +44,8 @@ public record Job(
 
     /** The destination of a checkpoint, after which the job continues at its home. */
     public static final String CHECKPOINT = MoveCost.CHECKPOINT;
+
+    private static final Pattern PART_ID = Pattern.compile("(j-[a-z0-9]{12})p[0-9]+");
 
     /** Entries of earlier runtimes lack the last fields. */
     public Job {
@@ -89,7 +93,8 @@ public record Job(
      * behind that id.
      */
     public static String wholeId(String id) {
-        return id.replaceFirst("^(j-[a-z0-9]{12})p[0-9]+$", "$1");
+        Matcher part = PART_ID.matcher(id);
+        return part.matches() ? part.group(1) : id;
     }
 
     /** Returns the position of this part among the parts. */

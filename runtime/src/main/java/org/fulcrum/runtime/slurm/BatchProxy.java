@@ -101,13 +101,6 @@ public record BatchProxy(int pid, JobGroups job, String step) {
         }
     }
 
-    /**
-     * Returns whether the proxy claims an earlier allocation. A user can set this variable, so it must grant nothing.
-     */
-    public boolean followsRequeue() {
-        return !variable("SLURM_RESTART_COUNT").isEmpty();
-    }
-
     /** Returns a variable that Slurm has given the job, or the empty text. */
     public String variable(String name) {
         return ProcFs.environment(pid).getOrDefault(name, "");

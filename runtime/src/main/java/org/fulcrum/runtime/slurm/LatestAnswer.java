@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.fulcrum.runtime.work.Workers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +21,7 @@ public final class LatestAnswer<T> {
 
     private record Answer<T>(T value, long arrivedNanos) {}
 
+    private final Workers workers;
     private final String threadName;
     private final Recent.Question<T> question;
     private final Duration interval;
@@ -29,7 +30,13 @@ public final class LatestAnswer<T> {
     private volatile Optional<Answer<T>> last = Optional.empty();
 
     /** Asks nothing yet. {@code interval} is the min time between an answer and the next question. */
-    public LatestAnswer(String threadName, Recent.Question<T> question, Duration interval, LongSupplier clockNanos) {
+    public LatestAnswer(
+            Workers workers,
+            String threadName,
+            Recent.Question<T> question,
+            Duration interval,
+            LongSupplier clockNanos) {
+        this.workers = workers;
         this.threadName = threadName;
         this.question = question;
         this.interval = interval;
@@ -41,10 +48,11 @@ public final class LatestAnswer<T> {
      * has failed.
      */
     public Optional<T> get(Duration timeout) {
-        refresh()
-                .thenApply(_ -> true)
-                .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
+        CompletableFuture<Boolean> answered = refresh().thenApply(_ -> true);
+        if (!answered.isDone()) {
+            workers.schedule(timeout, () -> answered.complete(false));
+        }
+        answered.join();
         return youngerThan(LIFETIME);
     }
 
@@ -60,9 +68,7 @@ public final class LatestAnswer<T> {
 
     private synchronized CompletableFuture<?> refresh() {
         if (pending.isDone() && !isCurrent()) {
-            pending = CompletableFuture.runAsync(
-                    this::ask,
-                    task -> Thread.ofPlatform().daemon().name(threadName).start(task));
+            pending = CompletableFuture.runAsync(this::ask, task -> workers.start(threadName, task));
         }
         return pending;
     }

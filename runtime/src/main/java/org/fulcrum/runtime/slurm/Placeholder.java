@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * @param minutes its time limit; 0 for that of the partition
  */
-public record Placeholder(String name, SlurmJob model, long minutes, Set<String> excludedNodes) {
+public record Placeholder(SlurmController slurm, String name, SlurmJob model, long minutes, Set<String> excludedNodes) {
     /** The highest priority that Slurm accepts. */
     public static final long TOP_PRIORITY = 0xfffffffdL;
 
@@ -34,7 +34,7 @@ public record Placeholder(String name, SlurmJob model, long minutes, Set<String>
         addUnlessEmpty(options, "--qos=", owner.qos());
         addUnlessEmpty(options, "--licenses=", needsLicences ? model.demands().licences() : "");
         String id = submit(options);
-        SlurmCommands.run("scontrol", "update", "JobId=" + id, "Priority=" + (TOP_PRIORITY - 1), "StartTime=now");
+        slurm.run("scontrol", "update", "JobId=" + id, "Priority=" + (TOP_PRIORITY - 1), "StartTime=now");
         return id;
     }
 
@@ -65,7 +65,7 @@ public record Placeholder(String name, SlurmJob model, long minutes, Set<String>
                         .collect(Collectors.joining(",")));
         words.addAll(options);
         words.add("--wrap=exec sleep 120");
-        return SlurmCommands.submit(words);
+        return slurm.submit(words);
     }
 
     private static void addUnlessEmpty(List<String> words, String option, String value) {

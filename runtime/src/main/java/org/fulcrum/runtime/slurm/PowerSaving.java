@@ -20,12 +20,13 @@ public final class PowerSaving {
     private PowerSaving() {}
 
     /** Returns the time after which Slurm switches off the idle node; empty for never. */
-    public static Optional<Duration> idleLimit(SlurmSettings settings, SlurmNode node, List<SlurmPartition> partitions)
+    public static Optional<Duration> idleLimit(
+            SlurmController slurm, SlurmSettings settings, SlurmNode node, List<SlurmPartition> partitions)
             throws IOException {
         String excluded = settings.get("SuspendExcNodes");
         // With a colon, Slurm spares only some of the nodes.
         if (settings.get("SuspendProgram").isEmpty()
-                || !excluded.contains(":") && SlurmController.names(excluded).contains(node.name())) {
+                || !excluded.contains(":") && slurm.names(excluded).contains(node.name())) {
             return Optional.empty();
         }
         return suspendTime(settings, node, partitions);

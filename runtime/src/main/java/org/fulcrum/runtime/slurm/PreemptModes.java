@@ -12,15 +12,15 @@ import java.util.regex.Pattern;
  */
 public record PreemptModes(boolean isByQos, List<String> names) {
     /** Asks the controller. */
-    public static PreemptModes read() throws IOException {
-        SlurmSettings settings = SlurmController.settings();
+    public static PreemptModes read(SlurmController slurm) throws IOException {
+        SlurmSettings settings = slurm.settings();
         return settings.get("PreemptType").endsWith("qos")
                 ? ofQos(
-                        SlurmCommands.run("scontrol", "--oneliner", "show", "assoc_mgr", "flags=qos"),
+                        slurm.run("scontrol", "--oneliner", "show", "assoc_mgr", "flags=qos"),
                         settings.get("PreemptMode"))
                 : new PreemptModes(
                         false,
-                        SlurmController.partitions().stream()
+                        slurm.partitions().stream()
                                 .filter(SlurmPartition::requeuesPreemptedJobs)
                                 .map(SlurmPartition::name)
                                 .toList());
@@ -45,11 +45,11 @@ public record PreemptModes(boolean isByQos, List<String> names) {
     }
 
     /** Returns the running jobs that Slurm is preempting, and will requeue. Asks the controller at most once. */
-    public List<SlurmJob> preemptedJobs() throws IOException {
+    public List<SlurmJob> preemptedJobs(SlurmController slurm) throws IOException {
         return names.isEmpty()
                 ? List.of()
-                : SlurmController.jobs(
-                                "--states=RUNNING", (isByQos ? "--qos=" : "--partition=") + String.join(",", names))
+                : slurm
+                        .jobs("--states=RUNNING", (isByQos ? "--qos=" : "--partition=") + String.join(",", names))
                         .stream()
                         .filter(job -> job.isPreempted() && requeues(job))
                         .toList();

@@ -16,8 +16,8 @@ public record SiteReservations(List<Entry> entries) {
     public record Entry(String name, Set<String> nodes, long startSeconds, long endSeconds) {}
 
     /** Asks the controller. */
-    public static SiteReservations read() throws IOException {
-        return parse(SlurmCommands.run("scontrol", "--oneliner", "show", "reservation"));
+    public static SiteReservations read(SlurmController slurm) throws IOException {
+        return parse(slurm.run("scontrol", "--oneliner", "show", "reservation"));
     }
 
     static SiteReservations parse(String output) {

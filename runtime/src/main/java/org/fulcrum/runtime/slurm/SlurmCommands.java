@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 
 /** Runs Slurm's commands, which must be in the runtime's PATH. Thread-safe. */
-final class SlurmCommands {
+final class SlurmCommands implements SlurmLink {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Pattern RELEASE = Pattern.compile("\\b(\\d{2})\\.(\\d{2})\\.");
     private static final Recent<Integer> KNOWN_RELEASE = new Recent<>(() -> releaseIn(run("scontrol", "--version")));
@@ -22,7 +22,22 @@ final class SlurmCommands {
     private static final Pattern KEPT_VARIABLE =
             Pattern.compile("PATH|LD_LIBRARY_PATH|SLURM_CONF(_SERVER)?|SLURM_SACK_\\w+|TZ");
 
-    private SlurmCommands() {}
+    @Override
+    public List<SlurmJob> jobs(String... options) throws IOException {
+        int release = release();
+        String separator = newSeparator();
+        String[] words = Stream.concat(Stream.of("squeue", "--all", "--noheader"), Stream.of(options))
+                .toArray(String[]::new);
+        try {
+            return SlurmJob.parse(
+                    run(Map.of("SQUEUE_FORMAT2", SlurmJob.format(release, separator)), words), release, separator);
+        } catch (SlurmException failed) {
+            if (failed.mentions("Invalid job id")) {
+                return List.of();
+            }
+            throw failed;
+        }
+    }
 
     /** Returns the release of the commands, such as 2205. */
     static int release() throws IOException {
@@ -34,32 +49,6 @@ final class SlurmCommands {
         return found.find() ? Integer.parseInt(found.group(1) + found.group(2)) : 0;
     }
 
-    /** Returns the output of a command, or empty if the command fails with the given text. */
-    static Optional<String> unless(String absence, String... words) throws IOException {
-        return unless(absence, Map.of(), words);
-    }
-
-    static Optional<String> unless(String absence, Map<String, String> variables, String... words) throws IOException {
-        try {
-            return Optional.of(run(variables, words));
-        } catch (SlurmException failed) {
-            if (failed.mentions(absence)) {
-                return Optional.empty();
-            }
-            throw failed;
-        }
-    }
-
-    /** Runs {@code sbatch --parsable}, and returns the id of the job. */
-    static String submit(List<String> words) throws IOException {
-        String output = run(words);
-        return output.lines()
-                .filter(line -> line.matches("\\d+(;.*)?"))
-                .map(line -> line.split(";", 2)[0])
-                .findFirst()
-                .orElseThrow(() -> new SlurmException("sbatch has printed no job id: " + output));
-    }
-
     /** Returns the last line of a failed command, except for the advice that scontrol adds to a refused reservation. */
     static String causeIn(String output) {
         return output.lines()
@@ -68,7 +57,8 @@ final class SlurmCommands {
                 .orElse("");
     }
 
-    static String run(List<String> words) throws IOException {
+    @Override
+    public String run(List<String> words) throws IOException {
         return run(words.toArray(String[]::new));
     }
 

@@ -1,14 +1,11 @@
 package org.fulcrum.runtime.slurm;
 
-import static org.fulcrum.runtime.slurm.SlurmCommands.run;
-import static org.fulcrum.runtime.slurm.SlurmCommands.unless;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,14 +16,22 @@ import org.fulcrum.runtime.linux.sys.ChildProcesses;
 
 /** Asks and orders Slurm's controller. Each call may wait 20 s. Thread-safe. */
 public final class SlurmController {
-    /** Guards the AdminComment of jobs, which several threads read and write. */
-    private static final List<Object> COMMENT_LOCKS =
-            Stream.generate(Object::new).limit(64).toList();
+    /** The controller that the commands of this machine reach. */
+    public static final SlurmController INSTALLED = new SlurmController(new SlurmCommands());
 
     /** Slurm removes a reservation that has had no job for this time. */
     private static final String PURGE = "PURGE_COMP=00:05:00";
 
-    private SlurmController() {}
+    private final SlurmLink link;
+
+    /** Guards the AdminComment of jobs, which several threads read and write. */
+    private final List<ReentrantLock> commentLocks =
+            Stream.generate(ReentrantLock::new).limit(64).toList();
+
+    /** Uses a connection. */
+    public SlurmController(SlurmLink link) {
+        this.link = link;
+    }
 
     /** Returns whether Slurm's commands are installed. */
     public static boolean isInstalled() {
@@ -63,13 +68,13 @@ public final class SlurmController {
     }
 
     /** Returns the state of a node; empty if Slurm has no such node. */
-    public static Optional<SlurmNode> node(String name) throws IOException {
+    public Optional<SlurmNode> node(String name) throws IOException {
         return unless("not found", "scontrol", "--all", "--oneliner", "show", "node", slurmName(name))
                 .map(SlurmNode::parse);
     }
 
     /** Returns the states of all nodes. */
-    public static List<SlurmNode> nodes() throws IOException {
+    public List<SlurmNode> nodes() throws IOException {
         return run("scontrol", "--all", "--oneliner", "show", "node")
                 .lines()
                 .filter(line -> line.startsWith("NodeName="))
@@ -78,7 +83,7 @@ public final class SlurmController {
     }
 
     /** Returns all partitions. */
-    public static List<SlurmPartition> partitions() throws IOException {
+    public List<SlurmPartition> partitions() throws IOException {
         return run("scontrol", "--all", "--oneliner", "show", "partition")
                 .lines()
                 .map(SlurmPartition::parse)
@@ -86,7 +91,7 @@ public final class SlurmController {
     }
 
     /** Returns the state of a job, by its id or its handle. Empty if Slurm has forgotten the job. */
-    public static Optional<SlurmJob> job(String id) throws IOException {
+    public Optional<SlurmJob> job(String id) throws IOException {
         // For the last task of an array, squeue also lists the other tasks.
         return jobs("--states=all", "--jobs=" + id).stream()
                 .filter(job -> job.id().equals(id) || job.handle().equals(id))
@@ -94,41 +99,33 @@ public final class SlurmController {
     }
 
     /** Returns the jobs that some options of squeue select. */
-    public static List<SlurmJob> jobs(String... options) throws IOException {
-        int release = SlurmCommands.release();
-        String[] words = Stream.concat(Stream.of("squeue", "--all", "--noheader"), Stream.of(options))
-                .toArray(String[]::new);
-        String separator = SlurmCommands.newSeparator();
-        return SlurmJob.parse(
-                unless("Invalid job id", Map.of("SQUEUE_FORMAT2", SlurmJob.format(release, separator)), words)
-                        .orElse(""),
-                release,
-                separator);
+    public List<SlurmJob> jobs(String... options) throws IOException {
+        return link.jobs(options);
     }
 
     /**
      * Returns the names that a user has given the standard output and the standard error of a job, with their
      * {@code %j}.
      */
-    public static List<String> outputPatterns(String id) throws IOException {
+    public List<String> outputPatterns(String id) throws IOException {
         return List.of(run("squeue", "--all", "--noheader", "--jobs=" + id, "--Format=STDOUT:\u001f,STDERR:")
                 .split("[\u001f\n]"));
     }
 
     /** Returns the settings of the cluster. */
-    public static SlurmSettings settings() throws IOException {
+    public SlurmSettings settings() throws IOException {
         return SlurmSettings.parse(run("scontrol", "show", "config"));
     }
 
     /** Returns the names in a list such as {@code n[1-3]}. */
-    public static Set<String> names(String list) throws IOException {
+    public Set<String> names(String list) throws IOException {
         return list.isEmpty()
                 ? Set.of()
                 : run("scontrol", "show", "hostnames", list).lines().collect(Collectors.toSet());
     }
 
     /** Changes a job. Each setting has the form {@code KEY=VALUE}. */
-    public static void update(SlurmJob job, String... settings) throws IOException {
+    public void update(SlurmJob job, String... settings) throws IOException {
         run(Stream.concat(Stream.of("scontrol", "update", "JobId=" + job.handle()), Stream.of(settings))
                 .toArray(String[]::new));
     }
@@ -140,8 +137,10 @@ public final class SlurmController {
      * @param settings returns the settings for the job's present state; none to leave it alone
      * @return whether the job was changed
      */
-    public static boolean change(String id, Function<SlurmJob, List<String>> settings) throws IOException {
-        synchronized (COMMENT_LOCKS.get(Math.floorMod(id.hashCode(), COMMENT_LOCKS.size()))) {
+    public boolean change(String id, Function<SlurmJob, List<String>> settings) throws IOException {
+        ReentrantLock lock = commentLocks.get(Math.floorMod(id.hashCode(), commentLocks.size()));
+        lock.lock();
+        try {
             Optional<SlurmJob> before = job(id);
             try {
                 return apply(before, settings);
@@ -153,10 +152,12 @@ public final class SlurmController {
                 SlurmJob started = job(id).filter(SlurmJob::isAllocated).orElseThrow(() -> failed);
                 return apply(Optional.of(started), settings);
             }
+        } finally {
+            lock.unlock();
         }
     }
 
-    private static boolean apply(Optional<SlurmJob> job, Function<SlurmJob, List<String>> settings) throws IOException {
+    private boolean apply(Optional<SlurmJob> job, Function<SlurmJob, List<String>> settings) throws IOException {
         List<String> words = job.map(settings).orElse(List.of());
         if (!words.isEmpty()) {
             update(job.orElseThrow(), words.toArray(String[]::new));
@@ -168,7 +169,7 @@ public final class SlurmController {
      * Ends the allocation of a job. Unless the job is held, Slurm may start it again after 2 min. A job that has just
      * ended stays ended.
      */
-    public static void requeue(SlurmJob job, boolean holds) throws IOException {
+    public void requeue(SlurmJob job, boolean holds) throws IOException {
         if (!job.isRequeueable()) {
             update(job, "Requeue=1");
         }
@@ -177,13 +178,13 @@ public final class SlurmController {
     }
 
     /** Puts a job that has ended back into the queue, and holds it. */
-    public static void requeueEnded(SlurmJob job) throws IOException {
+    public void requeueEnded(SlurmJob job) throws IOException {
         run("scontrol", "requeuehold", job.handle());
     }
 
     /** Submits a small job for a node, with the proxy if the site adds that. Returns its id. */
-    public static String submitTrial(String node) throws IOException {
-        return SlurmCommands.submit(List.of(
+    public String submitTrial(String node) throws IOException {
+        return submit(List.of(
                 "sbatch",
                 "--parsable",
                 "--job-name=fulcrum-doctor",
@@ -196,12 +197,13 @@ public final class SlurmController {
     }
 
     /** Cancels the jobs that some arguments of scancel select. Jobs that have ended are no error. */
-    public static void cancel(String... selection) throws IOException {
-        run(Stream.concat(Stream.of("scancel", "--quiet"), Stream.of(selection)).toList());
+    public void cancel(String... selection) throws IOException {
+        link.run(Stream.concat(Stream.of("scancel", "--quiet"), Stream.of(selection))
+                .toList());
     }
 
     /** Keeps a waiting job from starting, with a user's hold. So an administrator's hold is never Fulcrum's own. */
-    public static void hold(SlurmJob job) throws IOException {
+    public void hold(SlurmJob job) throws IOException {
         if (!job.isHeld()) {
             run("scontrol", "uhold", job.handle());
         }
@@ -211,7 +213,7 @@ public final class SlurmController {
      * Allows the start of a job, and takes back a priority that was set. A hold that Slurm shows as an administrator's
      * stays.
      */
-    public static void release(SlurmJob job) throws IOException {
+    public void release(SlurmJob job) throws IOException {
         if (job(job.id()).filter(SlurmJob::showsAdminHold).isEmpty()) {
             run("scontrol", "release", job.handle());
         }
@@ -221,7 +223,7 @@ public final class SlurmController {
      * Releases a job with the rights of its user. Returns false if Slurm denies that, as for any hold of an
      * administrator.
      */
-    public static boolean releaseAsOwner(SlurmJob job) throws IOException {
+    public boolean releaseAsOwner(SlurmJob job) throws IOException {
         return unless(
                         "denied",
                         "setpriv",
@@ -246,7 +248,7 @@ public final class SlurmController {
             String name, String node, String partition, int cores, int uid, String duration, boolean overlaps) {}
 
     /** Creates a reservation that begins now. */
-    public static void reserve(Reservation wanted) throws IOException {
+    public void reserve(Reservation wanted) throws IOException {
         List<String> words = new ArrayList<>(List.of(
                 "scontrol",
                 "create",
@@ -263,22 +265,48 @@ public final class SlurmController {
         if (!wanted.partition.isEmpty()) {
             words.add("PartitionName=" + wanted.partition);
         }
-        run(words);
+        link.run(words);
     }
 
     /** Removes a reservation if it exists. */
-    public static void removeReservation(String name) throws IOException {
+    public void removeReservation(String name) throws IOException {
         Optional<String> unusedOutput =
                 unless("reservation is invalid", "scontrol", "delete", "ReservationName=" + name);
     }
 
     /** Keeps Slurm from starting jobs on a node. */
-    public static void drain(String node, String reason) throws IOException {
+    public void drain(String node, String reason) throws IOException {
         run("scontrol", "update", "NodeName=" + slurmName(node), "State=DRAIN", "Reason=" + reason);
     }
 
     /** Lets Slurm start jobs on a drained node again. */
-    public static void resume(String node) throws IOException {
+    public void resume(String node) throws IOException {
         run("scontrol", "update", "NodeName=" + slurmName(node), "State=RESUME");
+    }
+
+    /** Runs {@code sbatch --parsable}, and returns the id of the job. */
+    String submit(List<String> words) throws IOException {
+        String output = link.run(words);
+        return output.lines()
+                .filter(line -> line.matches("\\d+(;.*)?"))
+                .map(line -> line.split(";", 2)[0])
+                .findFirst()
+                .orElseThrow(() -> new SlurmException("sbatch has printed no job id: " + output));
+    }
+
+    String run(String... words) throws IOException {
+        return link.run(List.of(words));
+    }
+
+    /** Returns the output of a command, or empty if the command fails with the given text. */
+    private Optional<String> unless(String absence, String... words) throws IOException {
+        try {
+            return Optional.of(run(words));
+        } catch (SlurmException failed) {
+            if (failed.mentions(absence)) {
+                return Optional.empty();
+            }
+            throw failed;
+        }
     }
 }

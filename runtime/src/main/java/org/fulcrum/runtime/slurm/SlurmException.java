@@ -8,7 +8,8 @@ public final class SlurmException extends IOException {
     private static final long serialVersionUID = 1;
     private static final Pattern REFUSAL = Pattern.compile("(?i)disabled|denied|only batch jobs");
 
-    SlurmException(String message) {
+    /** Takes the command's own words for the cause. */
+    public SlurmException(String message) {
         super(message);
     }
 

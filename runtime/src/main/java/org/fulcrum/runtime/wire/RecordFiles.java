@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A directory with one file per record. The first byte of a file is the version of its format. */
-public record RecordFiles<T>(Path directory, String suffix, Class<T> type, int version) {
+public record RecordFiles<T>(Path directory, String suffix, Class<T> type, int version) implements RecordStore<T> {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFiles.class);
 
     /** An unreadable record is logged and skipped. */
+    @Override
     public List<T> readAll() throws IOException {
         List<T> records = new ArrayList<>();
         if (Files.isDirectory(directory)) {
@@ -49,7 +50,7 @@ public record RecordFiles<T>(Path directory, String suffix, Class<T> type, int v
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    /** Returns when the record is on the disk. Only one thread at a time may store a record of one name. */
+    @Override
     public void store(String name, T record) throws IOException {
         if (!Files.exists(directory)) {
             createPrivate(directory);
@@ -67,7 +68,7 @@ public record RecordFiles<T>(Path directory, String suffix, Class<T> type, int v
         return directory.resolve(name + suffix);
     }
 
-    /** Removes a record if it exists. */
+    @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(fileOf(name));
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.fulcrum.runtime.work.SystemWork;
 import org.junit.jupiter.api.Test;
 
 /** Tests the answers of a controller that is slower than its callers' timeout. */
@@ -18,6 +19,7 @@ class LatestAnswerTest {
         AtomicLong clock = new AtomicLong();
         AtomicInteger count = new AtomicInteger();
         LatestAnswer<Integer> latest = new LatestAnswer<>(
+                SystemWork.INSTANCE,
                 "test",
                 () -> {
                     answers.acquireUninterruptibly();

@@ -86,7 +86,7 @@ public sealed interface JobRequest {
     /** Cancels the handover of a Slurm job while it waits for Slurm. {@code pid} is the job's first process. */
     record CancelHandover(String job, int pid) implements JobRequest {}
 
-    /** Tells the home of a Slurm job that Slurm preempts the job. */
+    /** Lets a node of a Slurm job ask Slurm about it: the job may be preempted or requeued, or its parts may resume. */
     record Preempt(String slurmId) implements JobRequest {}
 
     /**

@@ -53,7 +53,7 @@ public final class Handovers {
                 onEnd.accept(record);
             } else {
                 handover.copy().processes().forEach(handover::claim);
-                byMove.put(record.moveId(), handover);
+                add(handover);
                 finish(handover);
             }
         }
@@ -68,7 +68,7 @@ public final class Handovers {
                     || records.get(record.moveId()).isPresent()) {
                 throw new IOException("another move of the job has not ended on " + context.self());
             }
-            byMove.put(record.moveId(), handover);
+            add(handover);
         }
         try {
             records.store(record);
@@ -80,12 +80,28 @@ public final class Handovers {
         }
     }
 
+    private synchronized void add(Handover handover) {
+        byMove.put(handover.record().moveId(), handover);
+        reportCopy(handover.record().job().id());
+    }
+
+    private void reportCopy(String jobId) {
+        context.home()
+                .setCopy(
+                        jobId,
+                        ofJob(jobId)
+                                .map(Handover::record)
+                                .filter(record -> !record.isCheckpoint())
+                                .map(MoveRecord::job));
+    }
+
     private void end(MoveRecord record) {
         try {
             onEnd.accept(record);
         } finally {
             synchronized (this) {
                 byMove.remove(record.moveId());
+                reportCopy(record.job().id());
                 notifyAll();
             }
         }

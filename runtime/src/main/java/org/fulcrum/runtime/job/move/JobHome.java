@@ -66,6 +66,9 @@ public interface JobHome {
      */
     JobTicket expectPart(JobOwner owner, String callerNode, int caretakerPid);
 
+    /** Records the copy that a move freezes or builds on this node; empty when the move has ended. Does not wait. */
+    void setCopy(String jobId, Optional<Job> copy);
+
     /** Records that a job now runs on this node. A restarted runtime may repeat the call. The job may have ended. */
     void arrived(Job job);
 

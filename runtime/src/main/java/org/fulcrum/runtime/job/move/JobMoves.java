@@ -17,7 +17,10 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 
-/** Moves whole jobs from and to this node. Thread-safe. */
+/**
+ * Moves whole jobs from and to this node. Thread-safe, but the caller must let one move or checkpoint per job run at a
+ * time.
+ */
 public interface JobMoves extends JobTransport {
     /**
      * Options of a move.

@@ -47,8 +47,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The checkpoints of protected jobs, as a real node handles them. */
-record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords records, JobTurns turns)
-        implements JobCheckpoints {
+record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords records) implements JobCheckpoints {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCheckpoints.class);
     private static final Duration ROLLED_BACK_LIFETIME = Duration.ofDays(7);
     private static final JobMoves.Options OPTIONS =
@@ -56,9 +55,6 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
 
     @Override
     public MoveResult take(Job job) {
-        if (!turns.beginCheckpoint(job.id())) {
-            return refused(Obstacle.BUSY, "job " + job.id() + " is moving; try again later");
-        }
         try {
             Optional<GuardRecord> guard = context.guards().recordOf(job);
             return guard.isPresent()
@@ -69,8 +65,6 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         } catch (IOException | OperatorException | RuntimeException e) {
             LOG.debug("a checkpoint of job {} has failed", job.id(), e);
             return new MoveResult.Refused(List.of(JobRefused.reasonOf(e, Obstacle.STORAGE)));
-        } finally {
-            turns.endCheckpoint(job.id());
         }
     }
 

@@ -85,7 +85,6 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
     private final PartNetworks networks;
     private final Map<ProcessId, String> jobsByStub = new ConcurrentHashMap<>();
     private final Map<String, ReturnState> returns = new ConcurrentHashMap<>();
-    private final JobTurns turns = new JobTurns();
     private volatile Optional<Started> started = Optional.empty();
 
     private record Started(
@@ -182,7 +181,7 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public JobCheckpoints checkpoints() {
-        return new NodeCheckpoints(context(), handovers(), records, turns);
+        return new NodeCheckpoints(context(), handovers(), records);
     }
 
     @Override
@@ -301,20 +300,13 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) throws OperatorException {
-        if (!turns.beginMove(job.id())) {
-            return new MoveResult.Refused(List.of(moving(job)));
-        }
-        try {
-            Optional<Reason> blocker = orderBlocker(job, Optional.of(node));
-            MoveResult result = blocker.isPresent()
-                    ? new MoveResult.Refused(List.of(blocker.get()))
-                    : perform(job, node, options, warnings);
-            return !result.succeeded() && hasEnded(job) && !blocker.equals(Optional.of(moving(job)))
-                    ? new MoveResult.Ended()
-                    : result;
-        } finally {
-            turns.endMove(job.id());
-        }
+        Optional<Reason> blocker = orderBlocker(job, Optional.of(node));
+        MoveResult result = blocker.isPresent()
+                ? new MoveResult.Refused(List.of(blocker.get()))
+                : perform(job, node, options, warnings);
+        return !result.succeeded() && hasEnded(job) && !blocker.equals(Optional.of(moving(job)))
+                ? new MoveResult.Ended()
+                : result;
     }
 
     private MoveResult perform(Job job, String node, Options options, Consumer<Reason> warnings)
@@ -351,9 +343,11 @@ public final class NodeJobMoves implements JobMoves, AutoCloseable {
 
     @Override
     public <T> Optional<T> beforeFreeze(Job job, Supplier<T> action) {
-        return turns.isMoving(job.id())
-                ? context().activities().of(job.firstPid()).flatMap(move -> move.beforePause(action))
-                : Optional.empty();
+        return context()
+                .activities()
+                .of(job.firstPid())
+                .filter(move -> move.isOfJob(job.id()))
+                .flatMap(move -> move.beforePause(action));
     }
 
     @Override

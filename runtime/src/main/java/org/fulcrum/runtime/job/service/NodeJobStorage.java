@@ -2,9 +2,7 @@ package org.fulcrum.runtime.job.service;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.MoveResult;
@@ -37,7 +35,6 @@ final class NodeJobStorage implements JobStorage {
     private final JobContext context;
     private final Handovers handovers;
     private final MoveRecords records;
-    private final Map<String, Integer> moveNumbers = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
 
     NodeJobStorage(JobContext context, Handovers handovers, MoveRecords records) {
@@ -49,10 +46,6 @@ final class NodeJobStorage implements JobStorage {
     @Override
     public MoveResult resume(StoreEntry entry, ResumeOptions options) throws OperatorException {
         int number = FIRST_MOVE_NUMBER + Math.floorMod(count.incrementAndGet(), FIRST_MOVE_NUMBER);
-        if (moveNumbers.putIfAbsent(entry.jobId(), number) != null) {
-            return new MoveResult.Refused(
-                    List.of(Obstacle.BUSY.blocker("job " + entry.jobId() + " is resuming already")));
-        }
         MoveProgress progress = context.activities()
                 .beginJob(
                         entry.jobId(),
@@ -71,14 +64,14 @@ final class NodeJobStorage implements JobStorage {
                 context.activities().forget(progress);
             }
             progress.finish(result);
-            moveNumbers.remove(entry.jobId());
         }
         return result;
     }
 
     @Override
     public void cancelResume(String jobId, String by, boolean isOperator) throws OperatorException {
-        String unusedTarget = context.activities().cancel(moveNumbers.getOrDefault(jobId, 0), by, isOperator);
+        String unusedTarget =
+                context.activities().cancel(context.activities().numberOf(jobId, context.self()), by, isOperator);
     }
 
     @Override

@@ -103,6 +103,16 @@ public final class MoveActivities {
                 .max(Comparator.comparingLong(MoveProgress::id));
     }
 
+    /** Returns the number under which the move of a job to a node is listed; 0 without such a move. */
+    public int numberOf(String jobId, String to) {
+        return running.entrySet().stream()
+                .filter(move ->
+                        move.getKey().isOfJob(jobId) && move.getKey().to().equals(to))
+                .mapToInt(move -> move.getValue().pid())
+                .findFirst()
+                .orElse(0);
+    }
+
     /** Ends the rounds of all moves. */
     public void hurryAll() {
         running.keySet().forEach(MoveProgress::hurry);

@@ -68,6 +68,11 @@ public final class MoveProgress implements Precopy.Observer {
         job = Optional.of(jobId);
     }
 
+    /** Returns whether this is the move of a whole job with this id. */
+    public boolean isOfJob(String jobId) {
+        return job.equals(Optional.of(jobId));
+    }
+
     public long id() {
         return id;
     }

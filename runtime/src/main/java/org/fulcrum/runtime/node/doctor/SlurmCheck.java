@@ -31,9 +31,9 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
             return;
         }
         try {
-            Optional<SlurmNode> node = SlurmController.node(config.name());
+            Optional<SlurmNode> node = SlurmController.INSTALLED.node(config.name());
             if (node.isPresent()) {
-                checkSettings(SlurmController.settings(), node.get());
+                checkSettings(SlurmController.INSTALLED.settings(), node.get());
             } else {
                 warnIf(
                         hasDaemon,
@@ -81,13 +81,13 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
 
     private List<SlurmSettings.Problem> siteProblems(SlurmSettings settings, SlurmNode node) throws IOException {
         List<SlurmSettings.Problem> problems = new ArrayList<>();
-        List<SlurmPartition> partitions = SlurmController.partitions();
+        List<SlurmPartition> partitions = SlurmController.INSTALLED.partitions();
         partitions.stream()
                 .filter(partition -> node.partitions().contains(partition.name()) && !partition.startsJobs())
                 .forEach(partition -> problems.add(new SlurmSettings.Problem(
                         "the partition " + partition.name() + " is closed, so its jobs can only hibernate",
                         "open it")));
-        PowerSaving.idleLimit(settings, node, partitions)
+        PowerSaving.idleLimit(SlurmController.INSTALLED, settings, node, partitions)
                 .filter(limit -> limit.compareTo(PowerSaving.HANDOVER_TIME) <= 0)
                 .ifPresent(limit -> problems.add(new SlurmSettings.Problem(
                         "Slurm powers this node down " + limit.toSeconds()

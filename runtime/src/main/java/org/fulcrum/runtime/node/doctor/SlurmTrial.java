@@ -23,11 +23,11 @@ record SlurmTrial(String node, Path socket) {
 
     Diagnosis run() {
         try {
-            String id = SlurmController.submitTrial(node);
+            String id = SlurmController.INSTALLED.submitTrial(node);
             try {
                 return move(id);
             } finally {
-                SlurmController.cancel(id);
+                SlurmController.INSTALLED.cancel(id);
             }
         } catch (IOException e) {
             return Level.ERROR.of(
@@ -42,7 +42,7 @@ record SlurmTrial(String node, Path socket) {
         Optional<SlurmJob> job;
         do {
             LockSupport.parkNanos(POLL_NANOS);
-            job = SlurmController.job(id);
+            job = SlurmController.INSTALLED.job(id);
         } while (job.filter(SlurmJob::isPending).isPresent() && System.nanoTime() - deadline < 0);
         if (job.filter(SlurmJob::isRunning).isEmpty()) {
             return Level.WARNING.of(

@@ -14,7 +14,8 @@ import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.scheduling.JobSteering;
 
 /** The jobs of this node, as its balance sees them. */
-record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelease) implements JobSteering.Jobs {
+record AutomaticJobs(String self, JobRegistry registry, JobMover mover, Predicate<String> hasSameRelease)
+        implements JobSteering.Jobs {
     @Override
     public boolean canGoTo(String node) {
         return hasSameRelease.test(node);
@@ -22,10 +23,9 @@ record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelea
 
     @Override
     public List<JobSteering.Candidate> candidates() {
-        List<Job> jobs = mover.registry().running().stream()
-                .filter(job -> !job.isOfSlurm())
-                .toList();
-        Map<String, Set<Integer>> members = mover.registry().members(jobs);
+        List<Job> jobs =
+                registry.running().stream().filter(job -> !job.isOfSlurm()).toList();
+        Map<String, Set<Integer>> members = registry.members(jobs);
         return jobs.stream()
                 .map(job -> new JobSteering.Candidate(
                         job.id(), job.firstPid(), members.getOrDefault(job.id(), Set.of()), JobStarts.hasBestHome(job)))
@@ -47,6 +47,6 @@ record AutomaticJobs(String self, JobMover mover, Predicate<String> hasSameRelea
     }
 
     private Optional<Job> running(String id) {
-        return mover.registry().entry(id).filter(JobEntry::isRunning).map(JobEntry::job);
+        return registry.entry(id).filter(JobEntry::isRunning).map(JobEntry::job);
     }
 }

@@ -2,18 +2,14 @@ package org.fulcrum.runtime.node.jobs;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleBiFunction;
-import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
@@ -25,148 +21,160 @@ import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.lifecycle.JobController;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.JobSize;
+import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.lifecycle.LastAttempt;
+import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.RunningJob;
+import org.fulcrum.runtime.lifecycle.StepResult;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
+import org.fulcrum.runtime.lifecycle.rules.DrainRule;
 import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.node.requeue.SlurmNeeds;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Gives all jobs new homes while {@code drain --jobs} is ordered. Thread-safe. */
+/** Observes the jobs for {@link DrainRule}, carries out its steps, and previews them. Thread-safe. */
 final class JobDrain {
-    static final int MAX_IN_FLIGHT = 4;
-
-    /**
-     * Before a deadline, simultaneous moves share at most this memory. Otherwise several large jobs could all be too
-     * late.
-     */
-    private static final long MAX_SHARED_BYTES = 256L << 20;
-
-    private static final Logger LOG = LoggerFactory.getLogger(JobDrain.class);
-    private static final long FIRST_RETRY_MILLIS = 1_000;
-    private static final long MAX_RETRY_MILLIS = 30_000;
     private static final int MAX_WARNINGS = 100;
 
-    private record Flight(long startMillis, long bytes) {}
-
-    private record Failure(String text, long atMillis, long pauseMillis) {}
-
-    private final JobRegistry registry;
     private final JobMover mover;
-    private final Executor threads;
-    private final LongSupplier clockMillis;
-    private final Map<String, Flight> flights = new ConcurrentHashMap<>();
-    private final Map<String, Failure> failures = new ConcurrentHashMap<>();
-    private final Map<String, JobSize> sizes = new HashMap<>();
-
+    private final JobPorts ports;
+    private final JobController controller;
+    private final Supplier<String> orderedBy;
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
     private volatile String lastStayingJob = "";
 
-    JobDrain(JobMover mover, Executor threads, LongSupplier clockMillis) {
-        this.registry = mover.registry();
+    JobDrain(JobMover mover, Supplier<String> orderedBy) {
         this.mover = mover;
-        this.threads = threads;
-        this.clockMillis = clockMillis;
+        this.orderedBy = orderedBy;
+        ports = mover.ports();
+        controller = ports.controller();
     }
 
-    /** Lets a new order try all jobs again at once. */
-    synchronized void reset() {
-        failures.clear();
-        sizes.clear();
+    void start() {
+        controller.addRule(new DrainRule(), this::move);
     }
 
-    /** Starts the moves that are due. */
-    synchronized void startMoves(JobDrainOrder order, String askedBy) {
-        List<Job> jobs = registry.running();
-        Set<String> ids = jobs.stream().map(Job::id).collect(Collectors.toSet());
-        failures.keySet().retainAll(ids);
-        sizes.keySet().retainAll(ids);
-        Set<String> frozen =
-                mover.moves().openMoves().stream().map(move -> move.job().id()).collect(Collectors.toSet());
-        List<Job> due = sorted(
-                jobs.stream()
-                        .filter(job -> isDue(job) && !frozen.contains(job.id()))
-                        .toList(),
-                order,
-                sizes);
-        // Jobs whose moves fail slowly must not keep the others from their turn.
-        due.sort(Comparator.comparing(job -> Optional.ofNullable(failures.get(job.id()))
-                .filter(last -> last.pauseMillis > FIRST_RETRY_MILLIS)
-                .isPresent()));
-        for (Job job : due) {
-            long bytes = Objects.requireNonNull(sizes.get(job.id())).bytes();
-            long sharedBytes =
-                    bytes + flights.values().stream().mapToLong(Flight::bytes).sum();
-            if (flights.size() >= MAX_IN_FLIGHT
-                    || (order.deadline().isPresent() && !flights.isEmpty() && sharedBytes > MAX_SHARED_BYTES)) {
-                return;
-            }
-            flights.put(job.id(), new Flight(clockMillis.getAsLong(), bytes));
-            // Each job gets the part of the remaining time that it has of the remaining memory.
-            double part = (bytes + 1.0)
-                    / (sizes.values().stream().mapToLong(JobSize::bytes).sum() + 1.0);
-            threads.execute(() -> move(
-                    order.hibernates(),
-                    new JobMover.Order(
-                            job,
-                            JobMover.BEST,
-                            options(order, job, part),
-                            askedBy,
-                            JobMover.Origin.DRAIN,
-                            "its node is drained")));
+    /** Lets a new order measure all jobs again, and try them at once. */
+    void reset() {
+        controller.observe(facts -> facts.withDrain(Optional.empty()));
+        for (Job job : ports.jobs().running()) {
+            controller.observe(job, running -> running.withSize(Optional.empty()));
+            controller.retry(job.id(), JobOperation.DRAIN);
         }
     }
 
-    private boolean isDue(Job job) {
-        if (flights.containsKey(job.id()) || waitOf(job).isPresent()) {
-            return false;
+    /** Reports the sizes and waits of the jobs, and then the order. Returns that order. */
+    Optional<JobDrainOrder> observe() {
+        Optional<JobDrainOrder> order = ports.drainOrder().get();
+        if (order.isPresent()) {
+            List<Job> jobs = ports.jobs().running();
+            jobs.forEach(this::observeWait);
+            ports.jobs()
+                    .sizes(jobs.stream()
+                            .filter(job -> controller
+                                    .status(job.id())
+                                    .running()
+                                    .flatMap(RunningJob::size)
+                                    .isEmpty())
+                            .toList())
+                    .forEach((job, size) -> controller.observe(job, running -> running.withSize(Optional.of(size))));
+        } else {
+            warnings.clear();
         }
-        Failure last = failures.get(job.id());
-        return last == null || clockMillis.getAsLong() - last.atMillis >= last.pauseMillis;
+        controller.observe(facts -> facts.withDrain(order));
+        return order;
     }
 
-    /** Returns jobs in the order of their departure. Adds the missing sizes to {@code known}. */
-    private List<Job> sorted(List<Job> jobs, JobDrainOrder order, Map<String, JobSize> known) {
-        List<Job> unknown =
-                jobs.stream().filter(job -> !known.containsKey(job.id())).toList();
-        Map<String, Set<Integer>> members = registry.members(unknown);
-        unknown.forEach(job -> known.put(job.id(), JobSize.of(job, members.getOrDefault(job.id(), Set.of()))));
-        List<Job> sorted = new ArrayList<>(jobs);
-        sorted.sort(Comparator.comparing(job -> Objects.requireNonNull(known.get(job.id())), precedence(order)));
-        return sorted;
+    private void observeWait(Job job) {
+        boolean waits = waitOf(job).isPresent();
+        controller.observe(job, running -> running.with(RunningJob.Mark.WAITING, waits));
     }
 
-    /** Without a deadline, the largest job is first, because the targets still have the most memory then. */
-    static Comparator<JobSize> precedence(JobDrainOrder order) {
-        return order.deadline().isPresent()
-                ? Comparator.comparingDouble(JobSize::secondsPerByte).reversed()
-                : Comparator.comparingLong(JobSize::bytes).reversed();
+    private Optional<String> waitOf(Job job) {
+        return mover.transports().apply(job).waitOf(job).map(JobWait::text);
+    }
+
+    /** Reads the order again, because it may have ended since the last observation. */
+    private StepResult move(JobStatus status) {
+        try {
+            Optional<JobDrainOrder> order = ports.drainOrder().get();
+            return order.isEmpty()
+                    ? new StepResult.Failed("the drain has ended", true)
+                    : move(status.runningJob(), order.get(), DrainRule.shareOfTime(status, controller.snapshot()));
+        } catch (OperatorException failed) {
+            return new StepResult.Failed(Failures.describe(failed), false);
+        } finally {
+            ports.observations().request(Observations.Kind.DRAIN);
+        }
+    }
+
+    private StepResult move(Job job, JobDrainOrder drain, double partOfTime) throws OperatorException {
+        JobMover.Order order = new JobMover.Order(
+                job,
+                JobMover.BEST,
+                options(drain, job, partOfTime),
+                orderedBy.get(),
+                JobMover.Origin.DRAIN,
+                "its node is drained");
+        MoveResult result = drain.hibernates() ? mover.moveOrStore(order) : mover.move(order);
+        result.warnings().forEach(warning -> storeWarning(job, warning));
+        if (result.succeeded()) {
+            return StepResult.DONE;
+        }
+        mover.transports().apply(job).seekRoom(job, result, JobMover.isTemporary(result));
+        return new StepResult.Failed(
+                result.describe(), JobMover.isTemporary(result) || waitOf(job).isPresent());
+    }
+
+    long longestMoveMillis() {
+        return controller.snapshot().stream()
+                .flatMap(status -> status.open(JobOperation.DRAIN).stream())
+                .mapToLong(open -> ports.clock().millis() - open.sinceMillis())
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Returns one need per job that would notice a switch-off. One snapshot decides, so no job is missed on its way.
+     */
+    List<NodeNeed> needs(boolean areLeaving) {
+        return controller.snapshot().stream()
+                .filter(JobStatus::needsNode)
+                .map(status -> SlurmNeeds.ofHandover(status).orElseGet(() -> needOf(status, areLeaving)))
+                .toList();
+    }
+
+    private NodeNeed needOf(JobStatus status, boolean areLeaving) {
+        String id = status.id();
+        if (status.copy().isPresent() || status.running().isEmpty()) {
+            return ports.moves().openMoves().stream()
+                    .filter(move -> move.job().id().equals(id))
+                    .flatMap(move -> move.doubt().stream())
+                    .map(cause -> new NodeNeed(NodeNeed.Kind.JOB, id, "is in doubt: " + cause))
+                    .findFirst()
+                    .orElse(NodeNeed.moving(id));
+        }
+        Job job = status.runningJob();
+        if (!areLeaving) {
+            return new NodeNeed(
+                    NodeNeed.Kind.JOB,
+                    id,
+                    (job.isOfSlurm() ? "is Slurm job " + job.slurmId() + ", and " : "") + "has its home on this node");
+        }
+        return waitOf(job)
+                .map(text -> new NodeNeed(NodeNeed.Kind.JOB, id, text, true))
+                .or(() -> status.lastAttempt(JobOperation.DRAIN)
+                        .flatMap(LastAttempt::failure)
+                        .map(text -> new NodeNeed(NodeNeed.Kind.JOB, id, text)))
+                .orElse(NodeNeed.waiting(NodeNeed.Kind.JOB, id));
     }
 
     private static JobMoves.Options options(JobDrainOrder order, Job job, double partOfTime) {
         return new JobMoves.Options(
                 order.frees(job.id()), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN);
-    }
-
-    private void move(boolean hibernates, JobMover.Order order) {
-        String id = order.job().id();
-        try {
-            MoveResult result = hibernates ? mover.moveOrStore(order) : mover.move(order);
-            result.warnings().forEach(warning -> storeWarning(order.job(), warning));
-            if (!result.succeeded()) {
-                mover.transports().apply(order.job()).seekRoom(order.job(), result, JobMover.isTemporary(result));
-                storeFailure(
-                        id,
-                        result.describe(),
-                        JobMover.isTemporary(result) || waitOf(order.job()).isPresent());
-            }
-        } catch (OperatorException failed) {
-            storeFailure(id, Failures.describe(failed), false);
-        } catch (RuntimeException | Error failed) {
-            LOG.error(LogEvent.INTERNAL_ERROR, "the move of job {} failed, trying again later", id, failed);
-            storeFailure(id, Failures.describe(failed), false);
-        } finally {
-            flights.remove(id);
-        }
     }
 
     /** A stream that still needs this node is a need and no warning, and {@code --nohup} frees streams on purpose. */
@@ -184,56 +192,18 @@ final class JobDrain {
         return List.copyOf(warnings);
     }
 
-    /** Forgets what belonged to an order that no longer stands. */
-    void forgetOrder() {
-        warnings.clear();
-    }
-
-    /** Lets the next check try a job again. */
-    void retrySoon(String id) {
-        failures.remove(id);
-    }
-
-    private void storeFailure(String id, String text, boolean isTemporary) {
-        failures.compute(
-                id,
-                (_, last) -> new Failure(
-                        text,
-                        clockMillis.getAsLong(),
-                        last == null || isTemporary
-                                ? FIRST_RETRY_MILLIS
-                                : Math.min(2 * last.pauseMillis, MAX_RETRY_MILLIS)));
-    }
-
-    /** Returns what a job waits for, besides its turn. */
-    Optional<String> waitOf(Job job) {
-        return mover.transports().apply(job).waitOf(job).map(JobWait::text);
-    }
-
-    /** Returns why the latest move of a job has failed. */
-    Optional<String> obstacle(String id) {
-        return Optional.ofNullable(failures.get(id)).map(Failure::text);
-    }
-
-    long longestMoveMillis() {
-        return flights.values().stream()
-                .mapToLong(flight -> clockMillis.getAsLong() - flight.startMillis)
-                .max()
-                .orElse(0);
-    }
-
     /**
      * Returns a job that could not leave even if another node had room. Examines its last result first, so that a
      * repeated search leaves the other jobs alone.
      */
     Optional<NodeNeed> firstStayingJob(boolean hibernates) {
         String last = lastStayingJob;
-        Optional<NodeNeed> staying = registry.running().stream()
+        Optional<NodeNeed> staying = ports.jobs().running().stream()
                 .sorted(Comparator.comparing(job -> !job.id().equals(last)))
                 .flatMap(job -> lastingBlocker(job, Optional.empty())
                         .filter(_ -> !hibernates
                                 || lastingBlocker(job, Optional.of(Job.STORAGE)).isPresent())
-                        .filter(_ -> registry.running().contains(job))
+                        .filter(_ -> ports.jobs().running().contains(job))
                         .map(reason -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), reason.text()).shownAs(job.shownId()))
                         .stream())
                 .findFirst();
@@ -256,7 +226,7 @@ final class JobDrain {
         JobTargets choice = mover.targets().preview(turn);
         List<JobDrainPlan.Step> steps = new ArrayList<>();
         ToDoubleBiFunction<Job, Verdict> millis = mover.times().estimate();
-        for (Job job : sorted(registry.running(), order, new HashMap<>())) {
+        for (Job job : inOrderOfDeparture(order)) {
             JobMover.Preview preview = mover.explainBest(job, options(order, job, 1), choice);
             Optional<Verdict> storing = Optional.of(preview.verdict())
                     .filter(refusal -> !refusal.possible() && JobMover.lacksRoom(refusal.reasons()))
@@ -283,5 +253,15 @@ final class JobDrain {
                     !verdict.possible() && storing.filter(Verdict::possible).isPresent()));
         }
         return steps;
+    }
+
+    private List<Job> inOrderOfDeparture(JobDrainOrder order) {
+        List<Job> jobs = ports.jobs().running();
+        Map<Job, JobSize> sizes = ports.jobs().sizes(jobs);
+        return jobs.stream()
+                .sorted(Comparator.comparing(
+                        job -> Objects.requireNonNull(sizes.get(job)),
+                        DrainRule.bySize(order.deadline().isPresent())))
+                .toList();
     }
 }

@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.scratch.ReturnState;
+import org.fulcrum.runtime.lifecycle.JobController;
+import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 record JobListing(
         String self,
+        JobController controller,
         JobRegistry registry,
         JobMoves moves,
         Supplier<List<ProcessStatus>> managed,
@@ -94,7 +97,9 @@ record JobListing(
         Optional<String> doubt = move.flatMap(JobMoves.OpenMove::doubt);
         String state = doubt.isPresent()
                 ? JobRow.IN_DOUBT
-                : move.isPresent() || registry.isClaimed(job.id()) ? JobRow.MOVING : JobRow.RUNNING;
+                : move.isPresent() || controller.status(job.id()).has(JobOperation.ORDER)
+                        ? JobRow.MOVING
+                        : JobRow.RUNNING;
         return new JobRow(
                 job.id(),
                 name(job, view),

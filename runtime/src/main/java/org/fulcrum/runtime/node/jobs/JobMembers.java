@@ -16,8 +16,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.JobSize;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.ProcStat;
 
 /**
  * Finds the processes of jobs in /proc. Thread-safe.
@@ -64,6 +66,27 @@ final class JobMembers {
                         job -> job.keeperPid() == 0
                                 ? atFirstHome(job, marked.getOrDefault(job.id(), List.of()))
                                 : belowKeeper(job)));
+    }
+
+    Map<Job, JobSize> sizes(List<Job> jobs) {
+        Map<String, Set<Integer>> members = of(jobs);
+        return jobs.stream()
+                .collect(Collectors.toMap(job -> job, job -> sizeOf(job, members.getOrDefault(job.id(), Set.of()))));
+    }
+
+    private static JobSize sizeOf(Job job, Set<Integer> members) {
+        List<ProcStat> stats =
+                members.stream().flatMap(pid -> ProcStat.of(pid).stream()).toList();
+        double seconds = (double) stats.stream()
+                        .mapToLong(stat -> stat.cpuTicks() + stat.childTicks())
+                        .sum()
+                / ProcFs.TICKS_PER_SECOND;
+        // The kernel does not know the time used at earlier homes, so the age of a moved job stands for that time.
+        double ageSeconds = job.keeperPid() == 0 ? 0 : (System.currentTimeMillis() - job.startedMillis()) / 1000.0;
+        return new JobSize(
+                members.stream().mapToLong(ProcFs::privateBytes).sum(),
+                Math.max(1, stats.stream().filter(ProcStat::isRunnable).count()),
+                Math.max(seconds, ageSeconds));
     }
 
     private Set<Integer> atFirstHome(Job job, List<Integer> marked) {

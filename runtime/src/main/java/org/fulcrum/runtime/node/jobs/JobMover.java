@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -12,7 +12,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
@@ -21,6 +23,10 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.JobSize;
+import org.fulcrum.runtime.lifecycle.StepResult;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Reservation;
@@ -32,15 +38,13 @@ import org.fulcrum.runtime.move.rules.Reservation;
  * @param listener receives the end of each order
  */
 record JobMover(
-        JobRegistry registry,
-        JobMoves moves,
+        JobPorts ports,
         Function<Job, JobTransport> transports,
         JobTargets targets,
         JobMoveTimes times,
         Consumer<EndedOrder> listener) {
     static final String BEST = "best";
 
-    static final int MAX_TARGETS = 8;
     private static final Reason NO_NODE = Reason.blocker(
             "no-node",
             "no other node of this site accepts jobs of release " + NodeRelease.CURRENT.number()
@@ -66,28 +70,24 @@ record JobMover(
 
     /** Returns the first of the best nodes that would accept a job, or else the last refusal. */
     Preview explainBest(Job job, JobMoves.Options options, JobTargets choice) {
-        JobSize size = JobSize.of(job, registry.members(job));
-        Preview preview = new Preview("", Verdict.of(List.of(NO_NODE), size.bytes(), 0));
-        Predicate<String> possible;
+        JobSize size = sizeOf(job);
+        JobTransport transport = transports.apply(job);
         try {
-            possible = transports.apply(job).possibleHomes(job);
+            return choice.<Preview>search(
+                            job.id(),
+                            size,
+                            transport.possibleHomes(job),
+                            node -> new Preview(node, transport.explain(job, Optional.of(node), options)),
+                            preview -> preview.verdict.possible(),
+                            (preview, _) -> dependOnTarget(preview.verdict.reasons()))
+                    .orElse(new Preview("", Verdict.of(List.of(NO_NODE), size.bytes(), 0)));
         } catch (OperatorException none) {
             return new Preview("", Verdict.of(List.of(blocker(none)), size.bytes(), 0));
         }
-        Set<String> tried = new HashSet<>();
-        do {
-            Optional<String> target = choice.choose(job.id(), size, possible.and(node -> !tried.contains(node)));
-            if (target.isEmpty()) {
-                break;
-            }
-            tried.add(target.get());
-            preview = new Preview(target.get(), transports.apply(job).explain(job, target, options));
-            if (preview.verdict.possible()) {
-                break;
-            }
-            choice.cancel(job.id());
-        } while (tried.size() < MAX_TARGETS && dependOnTarget(preview.verdict.reasons()));
-        return preview;
+    }
+
+    private JobSize sizeOf(Job job) {
+        return Objects.requireNonNull(ports.jobs().sizes(List.of(job)).get(job));
     }
 
     private static Reason blocker(OperatorException obstacle) {
@@ -98,6 +98,24 @@ record JobMover(
     MoveResult move(Order order) throws OperatorException {
         // A job loses nothing if the balance may not move it, so such a refusal is no event.
         return move(order, result -> !(order.options.isOfBalance() && result instanceof MoveResult.Refused));
+    }
+
+    /** Stores a job without the order of a person. Does not wait; the events show a failure. */
+    void evict(Job job, MoveCause cause, String reason) {
+        ports.controller().submit(job.id(), JobOperation.EVICTION, () -> {
+            try {
+                MoveResult unusedResult = move(new Order(
+                        job,
+                        Job.STORAGE,
+                        new JobMoves.Options(false, false, MoveTiming.DEFAULT, cause),
+                        ports.self(),
+                        Origin.AUTOMATIC,
+                        reason));
+                return StepResult.DONE;
+            } catch (OperatorException e) {
+                return new StepResult.Failed(Failures.describe(e), false);
+            }
+        });
     }
 
     /** Moves a job to the best node. If no node has room, stores the job; then the refusal is no event. */
@@ -117,7 +135,7 @@ record JobMover(
     }
 
     private MoveResult move(Order order, Predicate<MoveResult> endsOrder) throws OperatorException {
-        if (!registry.claim(order.job)) {
+        if (!ports.controller().claimOrder(order.job)) {
             return new MoveResult.Refused(List.of(
                     Reason.blocker(Jobs.BUSY_CODE, "job " + order.job.id() + " is already moving; try again later")));
         }
@@ -142,41 +160,43 @@ record JobMover(
                     List.of()));
             throw failed;
         } finally {
-            registry.release(order.job);
+            ports.controller().release(order.job.id(), JobOperation.ORDER);
         }
     }
 
     private MoveResult moveTo(String node, Order order) throws OperatorException {
         Set<Reason> warnings = new CopyOnWriteArraySet<>();
-        long startNanos = System.nanoTime();
+        long startNanos = ports.clock().nanos();
         MoveResult result = transports.apply(order.job).move(order.job, node, order.options, warnings::add);
         if (result instanceof MoveResult.Moved moved) {
-            times.add(order.job, moved.cost(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+            times.add(
+                    order.job,
+                    moved.cost(),
+                    TimeUnit.NANOSECONDS.toMillis(ports.clock().nanos() - startNanos));
         }
         return result.withWarnings(List.copyOf(warnings));
     }
 
     private MoveResult moveToBest(Order order, List<String> tried) throws OperatorException {
-        JobSize size = JobSize.of(order.job, registry.members(order.job));
+        JobSize size = sizeOf(order.job);
         Predicate<String> possible;
         try {
             possible = transports.apply(order.job).possibleHomes(order.job);
         } catch (OperatorException none) {
             return new MoveResult.Refused(List.of(blocker(none)));
         }
-        MoveResult result = new MoveResult.Refused(List.of(NO_NODE));
-        do {
-            Optional<String> target = targets.choose(order.job.id(), size, possible.and(node -> !tried.contains(node)));
-            if (target.isEmpty()) {
-                break;
-            }
-            tried.add(target.get());
-            result = moveTo(target.get(), order);
-            if (!result.succeeded()) {
-                targets.cancel(order.job.id());
-            }
-        } while (tried.size() < MAX_TARGETS && deservesNextTarget(order.job, result, tried.size()));
-        return result;
+        JobTargets.Offer<MoveResult> offer = node -> {
+            tried.add(node);
+            return moveTo(node, order);
+        };
+        return targets.search(
+                        order.job.id(),
+                        size,
+                        possible,
+                        offer,
+                        MoveResult::succeeded,
+                        (result, attempts) -> deservesNextTarget(order.job, result, attempts))
+                .orElse(new MoveResult.Refused(List.of(NO_NODE)));
     }
 
     /**

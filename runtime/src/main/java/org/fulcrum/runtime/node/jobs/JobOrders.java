@@ -12,6 +12,8 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.lifecycle.JobController;
+import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.linux.proc.Privileges;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
@@ -63,13 +65,17 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
             return duringCopy.get();
         }
         // A frozen copy may be dropped with its pending signals.
-        if (openMove(job.id()).isPresent() || !registry.claim(job)) {
+        JobController controller = mover.ports().controller();
+        if (!controller.claim(
+                job.id(),
+                JobOperation.ORDER,
+                status -> status.runningAs(job).isPresent() && status.copy().isEmpty())) {
             throw new OperatorException(Jobs.BUSY_CODE, "job " + job.id() + " is moving; try again later");
         }
         try {
             return signal(job, request.signal(), caller);
         } finally {
-            registry.release(job);
+            controller.release(job.id(), JobOperation.ORDER);
         }
     }
 
@@ -133,8 +139,7 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         if (to.equals(self) || to.equals("home")) {
             throw new OperatorException("there-already", self + " is already the home of job " + request.job());
         }
-        if (!to.equals(JobMover.BEST)
-                && site.nodes().stream().noneMatch(row -> row.name().equals(to))) {
+        if (!to.equals(JobMover.BEST) && !site.contains(to)) {
             throw new OperatorException(
                     "unknown-node", to + " is no node of this site with release 0.2 or later; see `fulcrum nodes`");
         }

@@ -9,25 +9,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.lifecycle.JobController;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.JobSize;
+import org.fulcrum.runtime.lifecycle.RunningJob;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ExitWatch;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.node.archive.JobSource;
-import org.fulcrum.runtime.node.requeue.LocalJobs;
 import org.fulcrum.runtime.security.Account;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.slf4j.Logger;
@@ -37,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * The jobs of this node, from their start or arrival to their end or departure. Thread-safe. Never calls
  * {@link JobMoves} while holding its lock.
  */
-final class JobRegistry implements JobSource, AutoCloseable {
+final class JobRegistry implements JobSource, JobProcesses, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRegistry.class);
     private static final String ID_LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
     private static final int ID_LENGTH = 12;
@@ -53,13 +57,11 @@ final class JobRegistry implements JobSource, AutoCloseable {
     private final IntFunction<String> userNames;
     private final Consumer<Job> onLoss;
 
-    /** Gets a job whose first process has ended, and runs the recording of that end, perhaps later. */
-    private final BiConsumer<Job, Runnable> beforeEnd;
+    private final JobController controller;
 
     private final JobMembers members = new JobMembers();
     private final ExitWatch exits = new ExitWatch();
     private final SecureRandom random = new SecureRandom();
-    private final Set<String> claimed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean unsynced = new AtomicBoolean();
     private final Thread watcher = Thread.ofPlatform().daemon().name("jobs").unstarted(this::run);
     private final List<JobEntry> inherited;
@@ -71,14 +73,15 @@ final class JobRegistry implements JobSource, AutoCloseable {
             String boot,
             IntFunction<String> userNames,
             Consumer<Job> onLoss,
-            BiConsumer<Job, Runnable> beforeEnd) {
+            JobController controller) {
         this.table = new JobTable(stateDirectory);
         this.moves = moves;
         this.boot = boot;
         this.userNames = userNames;
         this.onLoss = onLoss;
-        this.beforeEnd = beforeEnd;
+        this.controller = controller;
         inherited = table.all().stream().filter(JobEntry::isRunning).toList();
+        inherited.forEach(entry -> controller.noteRunning(entry.job()));
         inherited.stream()
                 .filter(entry -> entry.boot().equals(boot))
                 .forEach(entry -> members.track(entry.job().id(), entry.orphans()));
@@ -115,8 +118,10 @@ final class JobRegistry implements JobSource, AutoCloseable {
                 || tree.stream().anyMatch(moves::owns)
                 || !ProcFs.realId(pid, "Tgid").equals(Optional.of(pid))
                 || inner.stream()
-                        .anyMatch(job ->
-                                job.keeperPid() != 0 || job.isPart() || job.uid() != uid || isClaimed(job.id()))) {
+                        .anyMatch(job -> job.keeperPid() != 0
+                                || job.isPart()
+                                || job.uid() != uid
+                                || controller.status(job.id()).has(JobOperation.ORDER))) {
             throw new OperatorException(
                     "not-manageable",
                     "process " + pid + " cannot become a job: it is a thread, or its tree contains the daemon,"
@@ -152,12 +157,11 @@ final class JobRegistry implements JobSource, AutoCloseable {
                 }
             }
             members.track(job.id(), Map.of());
-            table.put(JobEntry.running(job, boot, Map.of()));
+            store(JobEntry.running(job, boot, Map.of()));
             for (Job part : inner) {
                 members.track(job.id(), members.forget(part.id()));
                 runningEntry(part)
-                        .ifPresent(
-                                entry -> table.put(entry.closed(JobEntry.Stage.MERGED, job.id(), OptionalInt.empty())));
+                        .ifPresent(entry -> store(entry.closed(JobEntry.Stage.MERGED, job.id(), OptionalInt.empty())));
             }
         }
         // Each process gets the mark before its children are listed, so no new child is missed.
@@ -197,7 +201,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
                     .isPresent()) {
                 return;
             }
-            table.put(JobEntry.running(job, boot, Map.of()));
+            store(JobEntry.running(job, boot, Map.of()));
         }
         watch(job);
         Thread.startVirtualThread(table::sync); // the job is still frozen, and must not wait for the disk
@@ -212,17 +216,44 @@ final class JobRegistry implements JobSource, AutoCloseable {
                     .isPresent()) {
                 return;
             }
-            table.put(JobEntry.running(job, boot, Map.of()).closed(JobEntry.Stage.LEFT, newHome, OptionalInt.empty()));
+            store(JobEntry.running(job, boot, Map.of()).closed(JobEntry.Stage.LEFT, newHome, OptionalInt.empty()));
         }
         table.sync();
     }
 
     private void watch(Job job) {
-        Consumer<OptionalInt> onExit = status -> beforeEnd.accept(job, () -> end(job, status, false));
+        Consumer<OptionalInt> onExit = status -> exited(job, status);
         if (!exits.add(job.firstPid(), job.firstStartTicks(), onExit)) {
             onExit.accept(OptionalInt.empty());
         }
         unsynced.set(true);
+        exits.wake();
+    }
+
+    /** The caller must hold the lock, so that the controller gets the changes in their order. */
+    private void store(JobEntry entry) {
+        table.put(entry);
+        if (entry.isRunning()) {
+            controller.noteRunning(entry.job());
+        } else {
+            controller.noteGone(entry.job());
+        }
+    }
+
+    /** A requeue ends the processes of a protected job too, so Slurm must confirm its end. */
+    private void exited(Job job, OptionalInt status) {
+        boolean isDeferred = job.isOfSlurm()
+                && job.isProtected()
+                && job.keeperPid() > 0
+                && controller.observe(job, running -> running.with(RunningJob.Mark.EXITED, true));
+        if (!isDeferred) {
+            end(job, status, false);
+        }
+    }
+
+    @Override
+    public void recordEnd(Job job) {
+        end(job, OptionalInt.empty(), false);
         exits.wake();
     }
 
@@ -243,7 +274,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
             if (entry.isEmpty()) {
                 return;
             }
-            table.put(entry.get().closed(isLost ? JobEntry.Stage.LOST : JobEntry.Stage.ENDED, "", status));
+            store(entry.get().closed(isLost ? JobEntry.Stage.LOST : JobEntry.Stage.ENDED, "", status));
         }
         unsynced.set(true);
         if (isLost) {
@@ -258,7 +289,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
             if (entry.isEmpty()) {
                 return;
             }
-            table.put(entry.get().closed(JobEntry.Stage.LOST, "", OptionalInt.empty()));
+            store(entry.get().closed(JobEntry.Stage.LOST, "", OptionalInt.empty()));
         }
         unsynced.set(true);
         onLoss.accept(job);
@@ -318,7 +349,7 @@ final class JobRegistry implements JobSource, AutoCloseable {
                 if (runningEntry(job)
                         .filter(entry -> !entry.orphans().equals(orphans))
                         .isPresent()) {
-                    table.put(JobEntry.running(job, boot, orphans));
+                    store(JobEntry.running(job, boot, orphans));
                     unsynced.set(true);
                 }
             }
@@ -336,12 +367,13 @@ final class JobRegistry implements JobSource, AutoCloseable {
 
     private synchronized void setUserName(Job job, String name) {
         runningEntry(job).filter(entry -> !entry.job().user().equals(name)).ifPresent(entry -> {
-            table.put(JobEntry.running(entry.job().withUser(name), boot, entry.orphans()));
+            store(JobEntry.running(entry.job().withUser(name), boot, entry.orphans()));
             unsynced.set(true);
         });
     }
 
-    Set<Integer> members(Job job) {
+    @Override
+    public Set<Integer> members(Job job) {
         Set<Integer> found = new LinkedHashSet<>(members.of(job));
         if (moves.jobOfStub(job.firstPid()).isPresent()) {
             found.remove(job.firstPid());
@@ -354,7 +386,8 @@ final class JobRegistry implements JobSource, AutoCloseable {
         return members.of(jobs);
     }
 
-    Optional<Job> jobOf(int pid) {
+    @Override
+    public Optional<Job> jobOf(int pid) {
         return members.jobOf(pid, running());
     }
 
@@ -387,39 +420,36 @@ final class JobRegistry implements JobSource, AutoCloseable {
         return table.get(id);
     }
 
-    LocalJobs.Fate fateOf(Job job) {
+    @Override
+    public Fate fateOf(Job job) {
         Optional<JobEntry> entry = entry(job.id());
         if (entry.filter(found -> found.job().epoch() > job.epoch()).isPresent()) {
-            return LocalJobs.Fate.HAS_LEFT;
+            return Fate.HAS_LEFT;
         }
         if (entry.filter(found -> found.stage() == JobEntry.Stage.LEFT).isPresent()) {
-            return entry.get().successor().equals(Job.STORAGE) ? LocalJobs.Fate.IS_STORED : LocalJobs.Fate.HAS_LEFT;
+            return entry.get().successor().equals(Job.STORAGE) ? Fate.IS_STORED : Fate.HAS_LEFT;
         }
-        return entry.filter(JobEntry::isRunning).isPresent() ? LocalJobs.Fate.RUNS_HERE : LocalJobs.Fate.HAS_ENDED;
+        return entry.filter(JobEntry::isRunning).isPresent() ? Fate.RUNS_HERE : Fate.HAS_ENDED;
     }
 
-    /** Reserves a job for one move or signal. Returns false if the job is reserved already, or no longer runs here. */
-    boolean claim(Job job) {
-        if (!claimed.add(job.id())) {
-            return false;
-        }
-        if (runningEntry(job).isEmpty()) {
-            release(job);
-            return false;
-        }
-        return true;
+    @Override
+    public Map<Job, JobSize> sizes(List<Job> jobs) {
+        return members.sizes(jobs);
     }
 
-    void release(Job job) {
-        claimed.remove(job.id());
+    @Override
+    public boolean isAlive(Job job) {
+        return ProcFs.isAlive(job.firstPid(), job.firstStartTicks());
     }
 
-    boolean isClaimed(String id) {
-        return claimed.contains(id);
+    @Override
+    public boolean awaitsSignal(Job job) {
+        return ProcFs.text(job.firstPid(), "syscall").orElse("").startsWith(Nr.RT_SIGTIMEDWAIT + " ");
     }
 
-    Set<String> claimedIds() {
-        return Set.copyOf(claimed);
+    @Override
+    public void signalFirst(Job job, int signal) {
+        new ProcessId(job.firstPid(), job.firstStartTicks()).signal(signal);
     }
 
     /** Waits up to 2 s for a write of the table, which the next registry would not see. */

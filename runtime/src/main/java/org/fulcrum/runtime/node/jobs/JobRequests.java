@@ -26,7 +26,7 @@ record JobRequests(
         JobListing listing,
         JobOverview overview,
         JobOrders orders,
-        JobDrainLoop drain,
+        DrainRequests drain,
         StoredJobs stored,
         StoreWatch storeWatch,
         ProtectedJobs protection,
@@ -60,7 +60,11 @@ record JobRequests(
             case JobRequest.Overview _ ->
                 forConsole(
                         id,
-                        overview.of(viewOf(caller), storeWatch.rows(viewOf(caller)), traits(), drain::switchOffAnswer));
+                        overview.of(
+                                viewOf(caller),
+                                stored.rowsOf(storeWatch.forConsoles(), viewOf(caller)),
+                                traits(),
+                                drain::switchOffAnswer));
             case JobRequest.SurveySlurm r -> forConsole(id, parts.slurm().overview(viewOf(caller), r.node()));
             case JobRequest.Free r -> json(id, drain.free(r.subject()));
             case JobRequest.Identify r -> json(id, identify(r.pid()));
@@ -91,12 +95,12 @@ record JobRequests(
             case JobRequest.Resume r -> new ControlMessage.MoveEnded(id, stored.resume(r, caller));
             case JobRequest.CancelResume r -> json(id, stored.cancelResume(r.job(), caller));
             case JobRequest.KillStored r -> json(id, stored.kill(r, caller));
-            case JobRequest.CheckStore r -> json(id, stored.check(r.reseals()));
+            case JobRequest.CheckStore r -> json(id, StoreReport.of(self, parts.store(), parts.moves(), r.reseals()));
             case JobRequest.CancelHandover r -> json(id, slurm.cancel(orders.controlledJob(r, caller), caller));
             case JobRequest.HandOver r -> new ControlMessage.MoveEnded(id, slurm.handOver(r, caller.node()));
             case JobRequest.StoreParts r -> new ControlMessage.MoveEnded(id, slurm.storeParts(r));
             case JobRequest.Preempt r -> {
-                slurm.preempt(r.slurmId());
+                slurm.check(r.slurmId());
                 yield json(id, self);
             }
             case JobRequest.Reboot r ->

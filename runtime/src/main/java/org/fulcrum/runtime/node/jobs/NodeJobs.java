@@ -15,6 +15,9 @@ import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.lifecycle.JobController;
+import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.access.NodeAccess;
@@ -25,6 +28,8 @@ import org.fulcrum.runtime.node.fence.Fencing;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.reboot.NodeReboots;
 import org.fulcrum.runtime.node.requeue.SlurmJobs;
+import org.fulcrum.runtime.node.requeue.SlurmNeeds;
+import org.fulcrum.runtime.node.requeue.SlurmPorts;
 import org.fulcrum.runtime.node.slurm.NodeSlurm;
 import org.fulcrum.runtime.node.slurm.SlurmWatch;
 import org.fulcrum.runtime.remotestart.JobConnections;
@@ -38,6 +43,7 @@ import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Account;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.work.SystemWork;
 
 /** Connects the parts that handle the jobs of a node. Thread-safe. */
 public final class NodeJobs implements JobHome, AutoCloseable {
@@ -69,12 +75,11 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     private final JobListing listing;
     private final JobOrders orders;
     private final JobOverview overview;
-    private final JobDrainLoop drain;
+    private final DrainRequests drain;
     private final SlurmJobs slurm;
-    private final StoredJobs stored;
-    private final StoreWatch storeWatch;
-    private final ProtectedJobs protection;
-    private final ProtectionStarts protectionStarts;
+    private final JobController controller = new JobController(SystemWork.INSTANCE, SystemWork.INSTANCE);
+    private final Observations observations = new Observations(SystemWork.INSTANCE);
+    private final JobLifecycle lifecycle;
 
     /** Reads the stored jobs. */
     public NodeJobs(Parts parts, LiveConfig config) {
@@ -88,86 +93,69 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 ProcFs.currentBoot(),
                 this::userName,
                 events::lost,
-                (job, record) -> slurm().ends().decide(job, record));
-        slurm = new SlurmJobs(
+                controller);
+        JobPorts ports = new JobPorts(
                 self,
+                SystemWork.INSTANCE,
+                SystemWork.INSTANCE,
+                controller,
+                observations,
                 parts.moves,
-                new JobsForSlurm(self, parts, registry, site, this::mover, this::stored),
-                parts.slurm.watch(),
-                config.current(),
-                () -> config.current().slurm());
-        protectionStarts = new ProtectionStarts(
                 registry,
+                site,
+                parts.store.map(store -> store::list),
+                parts.nodeDrain::jobOrder);
+        Fencing fencing = new Fencing(
+                () -> config.current().fence(),
+                () -> site.contacts(parts.archive.losses()),
                 parts.moves,
-                this::stored,
-                slurm.protection(),
-                new UnguardedJobs(config.current().runDirectory()),
-                events,
-                () -> protection().wake());
-        protection = new ProtectedJobs(
-                registry,
-                parts.moves,
-                events,
-                protectionStarts,
-                slurm.protection()::checkpointObstacle,
-                () -> storeWatch().checkSoon());
+                parts.archive,
+                parts.access);
+        lifecycle = JobLifecycle.connect(
+                ports,
+                SlurmPorts.ofMachine(config, parts.slurm.watch(), parts.engine::activities),
+                new JobLifecycle.Parts(
+                        events,
+                        new UnguardedJobs(config.current().runDirectory()),
+                        fencing::tend,
+                        new JobMoveTimes(
+                                () -> site.nodes().stream().flatMap(row -> row.report().activities().stream())),
+                        parts.reboots::awaitsReboot,
+                        () -> parts.nodeDrain.availability().orderedBy(),
+                        this::userName));
+        slurm = lifecycle.slurm();
         listing = new JobListing(
                 self,
+                controller,
                 registry,
                 parts.moves,
                 parts.engine::homeProcesses,
                 parts.slurm::usageAway,
                 job -> slurm.transportOf(job).waitOf(job).map(JobWait::text),
-                protection::stateOf);
+                lifecycle.protection()::stateOf);
         overview = new JobOverview(listing, slurm::transportOf);
-        JobMover mover = new JobMover(
-                registry,
-                parts.moves,
-                job -> protectionStarts.unguarded().transportOf(job, slurm.transportOf(job)),
-                new JobTargets(this::candidates, parts.reboots::awaitsReboot),
-                new JobMoveTimes(() -> site.nodes().stream().flatMap(row -> row.report().activities().stream())),
-                events::moveEnded);
-        orders = new JobOrders(self, registry, parts.moves, mover, events, site);
-        stored = new StoredJobs(
-                self,
-                parts.store,
-                parts.moves,
-                site,
-                new JobTargets(this::openNodes, parts.reboots::awaitsReboot),
-                events,
-                this::userName,
-                slurm.stored());
-        storeWatch = new StoreWatch(
-                stored,
-                this::openNodes,
-                new Fencing(
-                        () -> config.current().fence(),
-                        () -> site.contacts(parts.archive.losses()),
+        orders = new JobOrders(self, registry, parts.moves, lifecycle.mover(), events, site);
+        drain = new DrainRequests(
+                ports,
+                parts.nodeDrain,
+                new SwitchOffCheck(
+                        registry,
                         parts.moves,
-                        parts.archive,
-                        parts.access));
-        drain = new JobDrainLoop(
-                self, parts.nodeDrain, mover, parts.engine, new CallerTies(parts.moves, parts.connections), slurm);
-    }
-
-    private JobMover mover() {
-        return orders.mover();
-    }
-
-    private StoredJobs stored() {
-        return stored;
+                        lifecycle.drain(),
+                        parts.engine,
+                        new CallerTies(parts.moves, parts.connections),
+                        new SlurmNeeds(controller, parts.slurm.watch())),
+                slurm);
     }
 
     /** Continues the work of the previous runtime. The moves come first, because a missing job may have left. */
     public void start() {
         parts.moves.start(this);
         registry.start();
-        slurm.start();
+        lifecycle.start();
         drain.start();
         parts.slurm.follow(reason -> drain.order(
                 new JobDrainOrder(false, Optional.empty(), parts.store.isPresent()), reason, SlurmWatch.SLURM));
-        storeWatch.start();
-        protection.start();
         parts.reboots.start();
     }
 
@@ -180,9 +168,9 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 overview,
                 orders,
                 drain,
-                stored,
-                storeWatch,
-                protection,
+                lifecycle.stored(),
+                storeWatch(),
+                protection(),
                 slurm,
                 this::userName);
     }
@@ -192,7 +180,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     }
 
     public JobSteering.Jobs forBalance() {
-        return new AutomaticJobs(self, orders.mover(), site::exchangesJobsWith);
+        return new AutomaticJobs(self, registry, orders.mover(), site::exchangesJobsWith);
     }
 
     public JobSource forArchive() {
@@ -208,15 +196,21 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     }
 
     public StoreWatch storeWatch() {
-        return storeWatch;
+        return lifecycle.storeWatch();
+    }
+
+    /** Returns why this node cannot use the checkpoint directory. Waits at most 20 s. */
+    public Optional<String> storeProblem() {
+        Optional<String> failure = storeWatch().failure();
+        return parts.store.flatMap(JobStore::writeProblem).or(() -> failure);
     }
 
     public ProtectedJobs protection() {
-        return protection;
+        return lifecycle.protection();
     }
 
     public ProtectionStarts protectionStarts() {
-        return protectionStarts;
+        return lifecycle.protectionStarts();
     }
 
     public JobEvents events() {
@@ -240,17 +234,6 @@ public final class NodeJobs implements JobHome, AutoCloseable {
         return parts.nodeDrain.jobOrder().isPresent();
     }
 
-    private List<JobTargets.Candidate> candidates() {
-        return openNodes().stream().filter(node -> !node.name().equals(self)).toList();
-    }
-
-    private List<JobTargets.Candidate> openNodes() {
-        return site.nodes().stream()
-                .filter(row -> row.report().availability().isOpen() && site.exchangesJobsWith(row.name()))
-                .map(row -> new JobTargets.Candidate(row.name(), row.report().reading(), !site.isPresent(row)))
-                .toList();
-    }
-
     private String userName(int uid) {
         return parts.access.people().localUser(uid).name();
     }
@@ -270,9 +253,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
         if (node.equals(self)) {
             return Optional.of(parts.streamPort);
         }
-        return site.nodes().stream().anyMatch(row -> row.name().equals(node))
-                ? parts.membership.controlPlane().requests().streamPort(node)
-                : Optional.empty();
+        return site.contains(node) ? parts.membership.controlPlane().requests().streamPort(node) : Optional.empty();
     }
 
     @Override
@@ -329,7 +310,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
 
     @Override
     public boolean isStored(String jobId) {
-        return storeWatch.isStored(jobId);
+        return storeWatch().isStored(jobId);
     }
 
     @Override
@@ -379,8 +360,12 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     @Override
     public void arrived(Job job) {
         registry.arrived(job);
-        slurm.arrived(job);
-        protection.wake();
+        lifecycle.arrived(job);
+    }
+
+    @Override
+    public void setCopy(String jobId, Optional<Job> copy) {
+        controller.setCopy(jobId, copy);
     }
 
     @Override
@@ -390,17 +375,13 @@ public final class NodeJobs implements JobHome, AutoCloseable {
 
     /** Starts no more moves, because the runtime stops. The next runtime continues the drain. */
     public void pauseDrain() {
-        drain.close();
-        storeWatch.close();
-        protection.close();
+        lifecycle.pause();
     }
 
     @Override
     public void close() {
-        drain.close();
-        storeWatch.close();
-        protection.close();
-        slurm.close();
+        observations.close();
+        controller.close();
         parts.reboots.close();
         registry.close();
     }

@@ -3,15 +3,13 @@ package org.fulcrum.runtime.node.jobs;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGURG;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
@@ -22,8 +20,10 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobMoves;
-import org.fulcrum.runtime.linux.agent.ProcessId;
-import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.StepResult;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.requeue.SlurmProtection;
 import org.fulcrum.runtime.slurm.SlurmException;
@@ -49,30 +49,19 @@ public final class ProtectionStarts {
                     Obstacle.PID_FILE,
                     Obstacle.START_TIME));
 
-    private final JobRegistry registry;
-    private final JobMoves moves;
-    private final Supplier<StoredJobs> stored;
+    private final JobPorts ports;
+    private final ImageSteps images;
     private final SlurmProtection slurm;
     private final UnguardedJobs unguarded;
     private final JobEvents events;
-    private final Runnable afterFailure;
     private final Map<String, String> noticesByJob = new ConcurrentHashMap<>();
 
-    ProtectionStarts(
-            JobRegistry registry,
-            JobMoves moves,
-            Supplier<StoredJobs> stored,
-            SlurmProtection slurm,
-            UnguardedJobs unguarded,
-            JobEvents events,
-            Runnable afterFailure) {
-        this.registry = registry;
-        this.moves = moves;
-        this.stored = stored;
+    ProtectionStarts(ImageSteps images, SlurmProtection slurm, UnguardedJobs unguarded) {
+        this.images = images;
         this.slurm = slurm;
         this.unguarded = unguarded;
-        this.events = events;
-        this.afterFailure = afterFailure;
+        ports = images.ports();
+        events = images.events();
     }
 
     UnguardedJobs unguarded() {
@@ -84,7 +73,8 @@ public final class ProtectionStarts {
      * SIGURG. Does not wait.
      */
     public void protect(int launcherPid, Protection wanted) throws OperatorException {
-        Job job = registry.jobOf(launcherPid)
+        Job job = ports.jobs()
+                .jobOf(launcherPid)
                 .filter(found -> found.firstPid() == launcherPid
                         && found.keeperPid() == 0
                         && (found.isOfSlurm() || !found.isPart())
@@ -93,27 +83,31 @@ public final class ProtectionStarts {
                         () -> new OperatorException(
                                 Obstacle.UNPROTECTED.code(),
                                 "--protect works only for a new job, outside of other jobs; under Slurm, use `FULCRUM_PROTECT=10m sbatch`"));
-        Thread.ofPlatform().daemon().name("protect " + job.id()).start(() -> protectLauncher(job, wanted));
+        if (!ports.controller().submit(job.id(), JobOperation.FIRST_GUARD, () -> protectLauncher(job, wanted))) {
+            throw new OperatorException(
+                    Obstacle.UNPROTECTED.code(), "the protection has already begun, or the daemon is stopping");
+        }
     }
 
     /** Returns the warnings that the launcher of a protected job must print, once. They apply even without a crash. */
     public Optional<String> takeNotice(int launcherPid) {
-        return registry.jobOf(launcherPid).map(job -> noticesByJob.remove(job.id()));
+        return ports.jobs().jobOf(launcherPid).map(job -> noticesByJob.remove(job.id()));
     }
 
-    private void protectLauncher(Job job, Protection wanted) {
-        long deadline = System.nanoTime() + LAUNCHER_TIMEOUT_NANOS;
-        while (!ProcFs.text(job.firstPid(), "syscall").orElse("").startsWith(Nr.RT_SIGTIMEDWAIT + " ")
-                && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(1_000_000); // the launcher's connection to this node would be an obstacle
+    private StepResult protectLauncher(Job job, Protection wanted) {
+        long deadline = ports.clock().nanos() + LAUNCHER_TIMEOUT_NANOS;
+        while (!ports.jobs().awaitsSignal(job) && ports.clock().nanos() - deadline < 0) {
+            // The launcher's connection to this node would be an obstacle.
+            ports.clock().sleep(Duration.ofMillis(1));
         }
         MoveResult result = moveBelowKeeper(job, wanted, START);
         if (!result.succeeded()) {
             noteFailure(job, wanted, result);
             events.unprotected(job, ProtectionState.causeOf(result));
-            afterFailure.run();
-            new ProcessId(job.firstPid(), job.firstStartTicks()).signal(SIGURG);
+            ports.observations().request(Observations.Kind.GUARDS);
+            ports.jobs().signalFirst(job, SIGURG);
         }
+        return StepResult.DONE;
     }
 
     /**
@@ -121,9 +115,9 @@ public final class ProtectionStarts {
      * Slurm.
      */
     MoveResult protectLate(Job job, Protection wanted) {
-        List<Reason> blockers =
-                LATE_START.blockersAmong(moves.explain(job.with(wanted), Optional.of(Job.STORAGE), LATE_START)
-                        .reasons());
+        List<Reason> blockers = LATE_START.blockersAmong(ports.engine()
+                .explain(job.with(wanted), Optional.of(Job.STORAGE), LATE_START)
+                .reasons());
         MoveResult result =
                 blockers.isEmpty() ? moveBelowKeeper(job, wanted, LATE_START) : new MoveResult.Refused(blockers);
         if (result instanceof MoveResult.Moved moved) {
@@ -147,7 +141,7 @@ public final class ProtectionStarts {
     }
 
     private MoveResult moveBelowKeeper(Job job, Protection wanted, JobMoves.Options options) {
-        if (!registry.claim(job)) {
+        if (!ports.controller().claimOrder(job)) {
             return refused(Obstacle.BUSY, "another order has moved it first");
         }
         List<Reason> warnings = new ArrayList<>();
@@ -158,7 +152,7 @@ public final class ProtectionStarts {
                 slurm.cancel(job);
             }
         } finally {
-            registry.release(job);
+            ports.controller().release(job.id(), JobOperation.ORDER);
         }
         if (result.succeeded()) {
             warnings.stream()
@@ -169,7 +163,7 @@ public final class ProtectionStarts {
                 events.protectionBegun(job, warnings);
             }
             if (!job.isOfSlurm()) { // under Slurm, the proxy asks for the resume
-                stored.get().resumeNewJob(job.id());
+                images.resumeNewJob(job.id());
             }
         }
         return result;
@@ -177,7 +171,7 @@ public final class ProtectionStarts {
 
     private MoveResult store(Job job, Protection wanted, JobMoves.Options options, List<Reason> warnings) {
         try {
-            return moves.move(job.with(slurm.begin(job, wanted)), Job.STORAGE, options, warnings::add);
+            return ports.engine().move(job.with(slurm.begin(job, wanted)), Job.STORAGE, options, warnings::add);
         } catch (SlurmException | OperatorException e) {
             return refused(Obstacle.BUSY, Failures.describe(e));
         } catch (IOException e) {

@@ -11,21 +11,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.ports.SiteNodes;
 import org.fulcrum.runtime.node.archive.LossSource;
 import org.fulcrum.runtime.node.fence.SiteContacts;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.security.Caller;
 
 /** Asks the nodes of the local site about jobs. Thread-safe. */
-public record SiteJobs(Membership membership) {
+public record SiteJobs(Membership membership) implements SiteNodes {
     /** A node whose news are older than this time may be off. */
     private static final long SILENT_MILLIS = 3_000;
 
@@ -106,7 +109,7 @@ public record SiteJobs(Membership membership) {
                         .toList());
     }
 
-    /** Returns the nodes that can store jobs and have sent news just now. This node is first, if it is one of them. */
+    @Override
     public List<String> storingNodes() {
         String self = membership.name();
         return presentNodes()
@@ -199,8 +202,68 @@ public record SiteJobs(Membership membership) {
         return rows.stream().anyMatch(row -> row.id().equals(id) && row.state().equals(JobRow.RUNNING));
     }
 
-    /** Returns whether this node does the work for stored jobs that only one node of the site must do. */
-    boolean isFirstStoringNode() {
+    @Override
+    public boolean isFirstStoringNode() {
         return storingNodes().stream().sorted().findFirst().equals(Optional.of(membership.name()));
+    }
+
+    @Override
+    public boolean contains(String node) {
+        return nodes().stream().anyMatch(row -> row.name().equals(node));
+    }
+
+    @Override
+    public List<Candidate> openNodes() {
+        return nodes().stream()
+                .filter(row -> row.report().availability().isOpen() && exchangesJobsWith(row.name()))
+                .map(row -> new Candidate(row.name(), row.report().reading(), !isPresent(row)))
+                .toList();
+    }
+
+    @Override
+    public Optional<String> livingHome(String jobId) {
+        return homeOf(jobId, row -> !row.processes().isEmpty());
+    }
+
+    @Override
+    public Optional<String> settledHome(String jobId) {
+        return homeOf(jobId, row -> row.state().equals(JobRow.RUNNING));
+    }
+
+    private Optional<String> homeOf(String jobId, Predicate<JobRow> counts) {
+        return survey(jobId, runtime()).latest().stream()
+                .filter(counts)
+                .map(JobRow::home)
+                .findFirst();
+    }
+
+    @Override
+    public long lastEpoch(String jobId, boolean skipsSilentNodes) {
+        JobSurvey homes = skipsSilentNodes ? surveyPresent(jobId, runtime()) : survey(jobId, runtime());
+        return homes.rows().stream().mapToLong(SiteJobs::lastEpochOnNode).max().orElse(0);
+    }
+
+    /** Returns the last epoch in which a row proves that its job has had a home; 0 if it proves none. */
+    private static long lastEpochOnNode(JobRow row) {
+        boolean isOnlyArriving = row.processes().isEmpty()
+                && (row.state().equals(JobRow.MOVING) || row.state().equals(JobRow.IN_DOUBT));
+        if (row.stored() != null || isOnlyArriving) {
+            return 0;
+        }
+        return row.state().equals(JobRow.UNREACHABLE) ? row.epoch() - 1 : row.epoch();
+    }
+
+    @Override
+    public CompletableFuture<MoveResult> order(String node, JobRequest order, Caller caller) {
+        return requests().moveJob(node, order, caller);
+    }
+
+    @Override
+    public void hint(String node, JobRequest hint) {
+        CompletableFuture<String> unusedAnswer = requests().askAboutJobs(node, hint, runtime());
+    }
+
+    private Caller runtime() {
+        return Caller.runtimeOf(membership.name());
     }
 }

@@ -2,42 +2,46 @@ package org.fulcrum.runtime.node.jobs;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.core.residency.LeaseExpiry;
-import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.job.store.StoreEntry;
-import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.SharedFacts;
+import org.fulcrum.runtime.lifecycle.StepResult;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
+import org.fulcrum.runtime.lifecycle.ports.SiteNodes;
+import org.fulcrum.runtime.lifecycle.rules.RestartRule;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.node.fence.Fencing;
 import org.fulcrum.runtime.node.fence.ListedCheckpoint;
-import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.node.requeue.StoredSlurmJobs;
 import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.work.NodeClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that lists the checkpoint directory. Each node finishes its own interrupted work there. The node with the
- * first name also resumes the jobs that wait for room, restarts protected jobs, reports old jobs, and answers consoles.
- * Thread-safe.
+ * Lists the checkpoint directory. Each node finishes its own interrupted work there. The node with the first name also
+ * ends leases, reports the images to its controller, carries out the steps of {@link RestartRule}, and answers
+ * consoles. Thread-safe.
  */
-public final class StoreWatch implements AutoCloseable {
+public final class StoreWatch {
     private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
     private static final Duration QUICK = Duration.ofSeconds(2);
     private static final Duration SLOW = Duration.ofSeconds(60);
@@ -48,46 +52,47 @@ public final class StoreWatch implements AutoCloseable {
     /** Min time between two listings, as a multiple of the time of one listing. */
     private static final int SLEEP_PER_WORK = 20;
 
-    private static final int MAX_IN_FLIGHT = 8;
-
     /** Time between two searches for old rolled-back files. */
     private static final Duration SWEEP = Duration.ofHours(1);
 
-    /** A new protected job is stored for a moment. Its own node resumes it, unless that takes longer than this time. */
-    private static final Duration OWN_RESUME = Duration.ofSeconds(30);
+    private final JobPorts ports;
+    private final NodeClock clock;
+    private final ImageSteps images;
+    private final StoredSlurmJobs slurm;
 
-    private final StoredJobs jobs;
-
-    private final Supplier<List<JobTargets.Candidate>> openNodes;
-    private final Fencing fencing;
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("stored jobs").unstarted(this::run);
-    private final Map<String, Retry> retries = new ConcurrentHashMap<>();
-    private final Set<String> resuming = ConcurrentHashMap.newKeySet();
+    private final Fence fencing;
     private final Set<String> reported = new HashSet<>();
     private final LeaseExpiry leases = new LeaseExpiry();
-    private long sweptNanos = System.nanoTime() - SWEEP.toNanos();
-    private volatile Listing latest = new Listing(Map.of(), System.nanoTime() - SLOW.toNanos());
+    private long sweptNanos;
+    private volatile Listing latest;
     private volatile List<StoreEntry> forConsoles = List.of();
     private volatile boolean isWanted = true;
-    private volatile boolean closed;
     private volatile String lastFailure = "";
     private long lastWorkNanos;
 
     /** The stored jobs by their ids, with the times at which they were stored. */
     private record Listing(Map<String, Long> millisByJob, long atNanos) {}
 
-    private record Retry(long dueNanos, Duration pause) {}
+    /** Switches off the nodes whose leases have ended. */
+    interface Fence {
+        /** Works like {@link Fencing#tend}. */
+        Set<String> tend(List<ListedCheckpoint> checkpoints, Runnable onEnd);
+    }
 
-    StoreWatch(StoredJobs jobs, Supplier<List<JobTargets.Candidate>> openNodes, Fencing fencing) {
+    StoreWatch(ImageSteps images, StoredSlurmJobs slurm, Fence fencing) {
+        this.images = images;
+        this.slurm = slurm;
         this.fencing = fencing;
-        this.jobs = jobs;
-        this.openNodes = openNodes;
+        ports = images.ports();
+        clock = ports.clock();
+        sweptNanos = clock.nanos() - SWEEP.toNanos();
+        latest = new Listing(Map.of(), clock.nanos() - SLOW.toNanos());
     }
 
     void start() {
-        if (jobs.store().isPresent()) {
-            thread.start();
+        if (ports.store().isPresent()) {
+            ports.controller().addRule(new RestartRule(), this::restart);
+            ports.observations().start(Observations.Kind.STORE, this::observe);
         }
     }
 
@@ -95,15 +100,13 @@ public final class StoreWatch implements AutoCloseable {
     boolean isStored(String jobId) {
         isWanted = true;
         Listing listing = latest;
-        return listing.millisByJob.containsKey(jobId) && System.nanoTime() - listing.atNanos < FRESH.toNanos();
+        return listing.millisByJob.containsKey(jobId) && clock.nanos() - listing.atNanos < FRESH.toNanos();
     }
 
-    /** Returns why this node cannot use the checkpoint directory. Waits at most 20 s. */
-    public Optional<String> problem() {
+    /** Returns why the latest listing has failed, and asks for a new one. */
+    Optional<String> failure() {
         isWanted = true;
-        return jobs.store()
-                .flatMap(JobStore::writeProblem)
-                .or(() -> Optional.of(lastFailure).filter(text -> !text.isEmpty()));
+        return Optional.of(lastFailure).filter(text -> !text.isEmpty());
     }
 
     /** Asks for a new listing soon. */
@@ -112,8 +115,8 @@ public final class StoreWatch implements AutoCloseable {
     }
 
     /** Returns the stored jobs of the latest listing, if this node is the first one. Does not wait. */
-    List<JobRow> rows(Visibility view) {
-        return jobs.rowsOf(forConsoles, view);
+    List<StoreEntry> forConsoles() {
+        return forConsoles;
     }
 
     /** Returns the number of stored jobs, at most 60 s ago. */
@@ -123,33 +126,37 @@ public final class StoreWatch implements AutoCloseable {
 
     /** Returns for how long the oldest job has been stored; 0 without jobs. */
     public double oldestSeconds() {
-        long now = System.currentTimeMillis();
+        long now = clock.epochMillis();
         return (now - latest.millisByJob.values().stream().min(Long::compare).orElse(now)) / 1e3;
     }
 
-    private void run() {
-        while (!closed) {
-            long startNanos = System.nanoTime();
-            try {
-                boolean isFirst = jobs.site().isFirstStoringNode();
-                if (isFirst || isWanted || !lastFailure.isEmpty() || startNanos - latest.atNanos >= SLOW.toNanos()) {
-                    isWanted = false;
-                    check(isFirst);
-                }
-                lastFailure = "";
-            } catch (OperatorException | IOException | RuntimeException e) {
-                report(Failures.describe(e));
+    private Optional<Duration> observe() {
+        long startNanos = clock.nanos();
+        try {
+            boolean isFirst = ports.site().isFirstStoringNode();
+            boolean hasImages = !forConsoles.isEmpty();
+            if (isFirst
+                    || hasImages
+                    || isWanted
+                    || !lastFailure.isEmpty()
+                    || startNanos - latest.atNanos >= SLOW.toNanos()) {
+                isWanted = false;
+                check(isFirst);
             }
-            LockSupport.parkNanos(pauseAfter(startNanos));
+            lastFailure = "";
+        } catch (OperatorException | IOException | RuntimeException e) {
+            ports.controller().observe(facts -> facts.withListing(Optional.empty()));
+            report(Failures.describe(e));
         }
+        return Optional.of(Duration.ofMillis(Math.max(0, Math.ceilDiv(pauseAfter(startNanos), 1_000_000))));
     }
 
     /**
-     * Only two slow listings in a row slow this thread down. An outage of the storage must not delay the restarts after
+     * Only two slow listings in a row lengthen the pause. An outage of the storage must not delay the restarts after
      * it.
      */
     private long pauseAfter(long startNanos) {
-        long workNanos = System.nanoTime() - startNanos;
+        long workNanos = clock.nanos() - startNanos;
         long usualNanos = Math.min(workNanos, lastWorkNanos);
         lastWorkNanos = lastFailure.isEmpty() ? workNanos : 0;
         long pauseNanos = Math.clamp(SLEEP_PER_WORK * usualNanos, QUICK.toNanos(), SLOW.toNanos());
@@ -168,10 +175,11 @@ public final class StoreWatch implements AutoCloseable {
     }
 
     private void check(boolean isFirst) throws OperatorException, IOException {
-        List<StoreEntry> entries = jobs.entries("");
-        jobs.moves().checkpoints().settle(entries);
+        long startMillis = clock.millis();
+        List<StoreEntry> entries = images.entries("");
+        ports.moves().checkpoints().settle(entries);
         if (isFirst && expireLeases(entries)) {
-            entries = jobs.entries("");
+            entries = images.entries("");
         }
         List<StoreEntry> stored = entries.stream()
                 .filter(StoreEntry::isJob)
@@ -179,27 +187,26 @@ public final class StoreWatch implements AutoCloseable {
                 .toList();
         latest = new Listing(
                 stored.stream().collect(Collectors.toMap(StoreEntry::jobId, StoredJobs::storedMillis, Math::min)),
-                System.nanoTime());
+                clock.nanos());
         forConsoles = isFirst ? stored : List.of();
-        retries.keySet().retainAll(latest.millisByJob.keySet());
+        reportImages(startMillis);
         reported.retainAll(latest.millisByJob.keySet());
         if (isFirst) {
             stored.stream()
-                    .filter(StoredJobs::isOverdue)
+                    .filter(entry -> StoredJobs.isOverdue(entry, clock.epochMillis()))
                     .filter(entry -> reported.add(entry.jobId()))
                     .forEach(entry -> LOG.warn(
                             LogEvent.JOB_STORED_LONG,
                             "job {} of user {} has been stored for more than 30 days; resume it, or end it with `fulcrum kill`",
                             entry.jobId(),
                             entry.user().uid()));
-            stored.stream().filter(this::isDue).forEach(this::startResume);
-            jobs.slurm().tend(StoredJobs.slurmJobs(stored));
-            if (System.nanoTime() - sweptNanos >= SWEEP.toNanos()) {
-                sweptNanos = System.nanoTime();
-                jobs.moves().checkpoints().removeRolledBackFiles();
+            slurm.observe(StoredJobs.slurmJobs(stored));
+            if (clock.nanos() - sweptNanos >= SWEEP.toNanos()) {
+                sweptNanos = clock.nanos();
+                ports.moves().checkpoints().removeRolledBackFiles();
             }
         }
-        jobs.moves().storage().tidy(entries).stream().findFirst().ifPresent(this::report);
+        ports.moves().storage().tidy(entries).stream().findFirst().ifPresent(this::report);
     }
 
     /** Returns whether a protected job has become a stored one. */
@@ -207,14 +214,15 @@ public final class StoreWatch implements AutoCloseable {
         leases.retain(entries.stream().map(StoreEntry::name).collect(Collectors.toSet()));
         List<ListedCheckpoint> checkpoints =
                 entries.stream().flatMap(entry -> checkpointIn(entry).stream()).toList();
-        Set<String> undecided = fencing.tend(checkpoints, () -> LockSupport.unpark(thread));
+        Set<String> undecided =
+                fencing.tend(checkpoints, () -> ports.observations().request(Observations.Kind.STORE));
         boolean hasExpired = false;
         for (ListedCheckpoint checkpoint : checkpoints) {
             StoreEntry entry = checkpoint.entry();
             try {
                 if (checkpoint.hasEnded()
                         && !undecided.contains(checkpoint.label().node())
-                        && jobs.moves().checkpoints().expire(entry)) {
+                        && ports.moves().checkpoints().expire(entry)) {
                     hasExpired = true;
                     LOG.warn(
                             LogEvent.JOB_LEASE_ENDED,
@@ -236,73 +244,69 @@ public final class StoreWatch implements AutoCloseable {
                 .flatMap(label -> entry.lease().map(lease -> {
                     Duration timeout =
                             Duration.ofMillis(label.checkpoint().getFirst().leaseMillis());
-                    long now = System.nanoTime();
+                    long now = clock.nanos();
                     boolean hasEnded = leases.hasEnded(entry.name(), lease, timeout, now);
                     return new ListedCheckpoint(
                             entry, label, lease, hasEnded, leases.isOverdue(entry.name(), timeout, now));
                 }));
     }
 
-    private static boolean isStarting(StoredJob label) {
-        return label.job().isProtected()
-                && label.job().epoch() == 1
-                && System.currentTimeMillis() - label.storedMillis() < OWN_RESUME.toMillis();
+    private void reportImages(long startMillis) {
+        Map<String, StoreEntry> byJob = new LinkedHashMap<>();
+        // Anybody can make a directory with the id of a job, but not its label.
+        forConsoles.stream()
+                .filter(entry -> entry.label().isPresent())
+                .forEach(entry -> byJob.merge(
+                        entry.jobId(),
+                        entry,
+                        BinaryOperator.maxBy(Comparator.comparingLong(
+                                found -> found.label().orElseThrow().job().epoch()))));
+        ports.controller()
+                .listed(
+                        byJob.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(new SharedFacts.Listing(
+                                        startMillis,
+                                        clock.epochMillis(),
+                                        Set.copyOf(ports.site().storingNodes()),
+                                        answeringNodes()
+                                                .mapToLong(
+                                                        node -> node.reading().memoryAvailableBytes())
+                                                .max()
+                                                .orElse(0))),
+                        byJob);
     }
 
-    private boolean isDue(StoreEntry entry) {
-        Retry retry = retries.get(entry.jobId());
-        return entry.label()
-                        .filter(label ->
-                                label.resumesAutomatically() && !label.job().isOfSlurm() && !isStarting(label))
-                        .isPresent()
-                && entry.lease()
-                        .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED
-                                && !jobs.site().storingNodes().contains(lease.node()))
-                        .isPresent()
-                && (retry == null || System.nanoTime() - retry.dueNanos >= 0);
+    private Stream<SiteNodes.Candidate> answeringNodes() {
+        return ports.site().openNodes().stream().filter(node -> !node.isSilent());
     }
 
     /** Asks only nodes that have reported enough memory, because a full cluster may have many waiting jobs. */
-    private void startResume(StoreEntry entry) {
+    private StepResult restart(JobStatus status) {
+        StoreEntry entry = status.image().orElseThrow();
         long bytes = entry.label().orElseThrow().memoryBytes();
-        Set<String> roomy = openNodes.get().stream()
-                .filter(node -> !node.isSilent() && node.reading().memoryAvailableBytes() > bytes)
-                .map(JobTargets.Candidate::name)
+        Set<String> roomy = answeringNodes()
+                .filter(node -> node.reading().memoryAvailableBytes() > bytes)
+                .map(SiteNodes.Candidate::name)
                 .collect(Collectors.toSet());
-        if (!roomy.isEmpty() && !closed && resuming.size() < MAX_IN_FLIGHT && resuming.add(entry.jobId())) {
-            Thread.ofPlatform().daemon().name("resume " + entry.jobId()).start(() -> resume(entry, roomy));
-        }
-    }
-
-    private void resume(StoreEntry entry, Set<String> nodes) {
-        String id = entry.jobId();
-        boolean passes = false;
         try {
-            MoveResult result = jobs.resumeOnBest(
+            MoveResult result = images.resumeOnBest(
                     entry,
-                    new JobRequest.Resume(id, JobMover.BEST, false, false),
-                    Caller.runtimeOf(jobs.self()),
-                    nodes::contains);
-            passes = result instanceof MoveResult.Refused(List<Reason> reasons)
-                    && reasons.stream()
-                            .allMatch(reason -> JobMover.isPassing(reason) || Finding.NO_MEMORY.causes(reason));
-            if (result.succeeded()) {
-                LockSupport.unpark(thread);
-                return;
-            }
-        } catch (OperatorException | RuntimeException e) {
-            LOG.debug("job {} stays stored", id, e);
-        } finally {
-            resuming.remove(id);
+                    new JobRequest.Resume(status.id(), JobMover.BEST, false, false),
+                    Caller.runtimeOf(ports.self()),
+                    roomy::contains);
+            return result.succeeded()
+                    ? StepResult.DONE
+                    : new StepResult.Failed(
+                            result.describe(),
+                            roomy.isEmpty()
+                                    || result instanceof MoveResult.Refused(List<Reason> reasons)
+                                            && reasons.stream()
+                                                    .allMatch(reason -> JobMover.isPassing(reason)
+                                                            || Finding.NO_MEMORY.causes(reason)));
+        } catch (OperatorException e) {
+            LOG.debug("job {} stays stored", status.id(), e);
+            return new StepResult.Failed(Failures.describe(e), false);
         }
-        Retry last = retries.get(id);
-        Duration pause = last == null || passes ? QUICK : Collections.min(List.of(last.pause.multipliedBy(2), SLOW));
-        retries.put(id, new Retry(System.nanoTime() + pause.toNanos(), pause));
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-        LockSupport.unpark(thread);
     }
 }

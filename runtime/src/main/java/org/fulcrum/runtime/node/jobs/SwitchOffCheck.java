@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,14 +37,7 @@ record SwitchOffCheck(
      * @param areLeaving whether a drain of the jobs is ordered
      */
     List<NodeNeed> needs(boolean areLeaving) {
-        // A job passes through these lists in this order, so a job that arrives or leaves meanwhile is not missed.
-        Map<String, NodeNeed> jobs = new LinkedHashMap<>();
-        addOpenMoves(jobs);
-        registry.running().forEach(job -> jobs.putIfAbsent(job.id(), areLeaving ? leaving(job) : staying(job)));
-        registry.claimedIds().forEach(id -> jobs.putIfAbsent(id, NodeNeed.moving(id)));
-        addOpenMoves(jobs);
-        slurm.ofHandovers().forEach(need -> jobs.put(need.subject(), need));
-        List<NodeNeed> needs = new ArrayList<>(withShownIds(jobs.values()));
+        List<NodeNeed> needs = new ArrayList<>(withShownIds(drain.needs(areLeaving)));
         needs.addAll(lastingNeeds());
         slurm.ofOpenNode(areLeaving).ifPresent(needs::add);
         return needs;
@@ -61,31 +53,6 @@ record SwitchOffCheck(
                         .map(job -> need.shownAs(job.shownId()))
                         .orElse(need))
                 .toList();
-    }
-
-    private NodeNeed leaving(Job job) {
-        return drain.waitOf(job)
-                .map(text -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), text, true))
-                .or(() -> drain.obstacle(job.id()).map(text -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), text)))
-                .orElse(NodeNeed.waiting(NodeNeed.Kind.JOB, job.id()));
-    }
-
-    private static NodeNeed staying(Job job) {
-        return new NodeNeed(
-                NodeNeed.Kind.JOB,
-                job.id(),
-                (job.isOfSlurm() ? "is Slurm job " + job.slurmId() + ", and " : "") + "has its home on this node");
-    }
-
-    private void addOpenMoves(Map<String, NodeNeed> jobs) {
-        for (JobMoves.OpenMove move : moves.openMoves()) {
-            String id = move.job().id();
-            jobs.put(
-                    id,
-                    move.doubt()
-                            .map(cause -> new NodeNeed(NodeNeed.Kind.JOB, id, "is in doubt: " + cause))
-                            .orElse(NodeNeed.moving(id)));
-        }
     }
 
     /** Returns the needs that no move of a drain ends. */

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.RecordFiles;
+import org.fulcrum.runtime.wire.RecordStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,7 @@ public final class UnguardedJobs {
     private static final Logger LOG = LoggerFactory.getLogger(UnguardedJobs.class);
     private static final int VERSION = 1;
 
-    private final RecordFiles<Request> files;
+    private final RecordStore<Request> files;
     private final Map<String, Request> byJob = new ConcurrentHashMap<>();
 
     /**
@@ -34,7 +35,11 @@ public final class UnguardedJobs {
     public record Request(String jobId, Protection wanted, String cause, boolean isRepeated) {}
 
     UnguardedJobs(Path runDirectory) {
-        files = new RecordFiles<>(runDirectory.resolve("unguarded-jobs"), ".request", Request.class, VERSION);
+        this(new RecordFiles<>(runDirectory.resolve("unguarded-jobs"), ".request", Request.class, VERSION));
+    }
+
+    UnguardedJobs(RecordStore<Request> files) {
+        this.files = files;
         try {
             files.readAll().forEach(request -> byJob.put(request.jobId(), request));
         } catch (IOException e) {

@@ -1,6 +1,6 @@
 /**
  * Knows the jobs of a node and of its site, and carries out orders for jobs (docs/reference/jobs.md). {@link NodeJobs}
- * connects the parts. One thread watches the jobs, one drains the node, and each move has its own thread.
+ * connects the parts. They report facts to the node's {@code JobController}, and carry out its steps.
  */
 @NullMarked
 package org.fulcrum.runtime.node.jobs;

@@ -28,6 +28,7 @@ import org.fulcrum.runtime.slurm.Recent;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.work.SystemWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,8 +75,8 @@ final class RebootHost {
         this.config = config;
         this.drain = drain;
         this.slurm = slurm;
-        slurmJobs =
-                new Recent<>(() -> SlurmController.jobs("--nodelist=" + SlurmController.slurmName(membership.name())));
+        slurmJobs = new Recent<>(
+                () -> SlurmController.INSTALLED.jobs("--nodelist=" + SlurmController.slurmName(membership.name())));
     }
 
     /** Forgets the results for an earlier plan. */
@@ -93,6 +94,7 @@ final class RebootHost {
         Optional<List<NodeNeed>> blockers = searches.computeIfAbsent(
                         request.equals(Probe.FOR_STORING),
                         hibernates -> new LatestAnswer<>(
+                                SystemWork.INSTANCE,
                                 "reboot forecast",
                                 () -> search.find(hibernates).stream()
                                         .limit(MAX_REPORTED)

@@ -67,6 +67,10 @@ record JobQueries(SiteJobAccess site, JobArgument name, RequestFields fields, in
     JsonObject state() throws OperatorException {
         String id = name.id();
         JsonObject answer = LocalReplies.ok("id", new JsonPrimitive(id));
+        if (site.member().nodeParts().isPresent()
+                && site.member().nodeParts().get().jobs().slurm().isWaitingHolder(callerPid, id)) {
+            return answer;
+        }
         for (JobRow job : site.visibleJobs(site.find(id))) {
             if (job.ended() != null) {
                 answer.addProperty("status", Objects.requireNonNullElse(job.status(), -1));

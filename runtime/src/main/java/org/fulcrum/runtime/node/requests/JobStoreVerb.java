@@ -35,10 +35,7 @@ record JobStoreVerb(SiteJobAccess site, RequestFields fields) {
     /** Returns the lines for {@code status}: a problem of the directory, and the unprotected jobs of the site. */
     JsonObject attention() {
         JsonArray lines = new JsonArray();
-        site.member()
-                .nodeParts()
-                .flatMap(local -> local.jobs().storeWatch().problem())
-                .ifPresent(lines::add);
+        site.member().nodeParts().flatMap(local -> local.jobs().storeProblem()).ifPresent(lines::add);
         site.siteJobs().unprotected(site.view().reader()).stream()
                 .filter(job -> site.view().seesProgramsOf(job.uid()))
                 .forEach(job -> lines.add("job %s%s of %s on %s: %s"

@@ -8,14 +8,13 @@ import java.util.Set;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.store.StoreEntry;
-import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
 /**
  * Gives a stored job to a new Slurm job of the same user, after its own Slurm job has ended. Each step can be repeated.
  * Thread-safe.
  */
-record Adoptions(Requeue.Context context) {
+record Adoptions(SlurmContext context) {
     /** The variable with which a user names the stored job. */
     static final String VARIABLE = "FULCRUM_RESUME";
 
@@ -41,9 +40,10 @@ record Adoptions(Requeue.Context context) {
         if (!job.isOfSlurm()) {
             return Optional.of("the stored job is no Slurm job; use `fulcrum resume`");
         }
-        SlurmJob next = SlurmController.job(slurmId)
+        SlurmJob next = context.slurm()
+                .job(slurmId)
                 .orElseThrow(() -> new IOException("the controller does not know job " + slurmId));
-        Optional<String> obstacle = obstacle(job, SlurmController.job(job.slurmId()), next);
+        Optional<String> obstacle = obstacle(job, context.slurm().job(job.slurmId()), next);
         if (obstacle.isPresent()) {
             return obstacle;
         }
@@ -62,7 +62,7 @@ record Adoptions(Requeue.Context context) {
                         job.isProtected() ? Set.of(Ticket.Flag.PROTECTED) : Set.of(),
                         next.times().startSeconds() * 1000)
                 .withRestarts(next.restarts() - 1);
-        SlurmController.change(slurmId, now -> List.of(TicketSettings.comment(now, ticket)));
+        context.slurm().change(slurmId, now -> List.of(TicketSettings.comment(now, ticket)));
         return Optional.empty();
     }
 
@@ -89,7 +89,7 @@ record Adoptions(Requeue.Context context) {
     }
 
     private Optional<StoreEntry> entryOf(String id, int uid) throws OperatorException {
-        return context.jobs().storeEntries(id).stream()
+        return context.images().entries(id).stream()
                 .filter(entry -> entry.isJob()
                         && entry.label().isPresent()
                         && jobIn(entry).uid() == uid)

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
@@ -33,11 +33,10 @@ record AllocationSteps(RequeueState state) {
                                     : Set.of(),
                             Math.ceilDiv(ticket.leftSeconds(), 60));
         }
-        SlurmController.requeue(slurmJob, state.record().isPinned() || ticket.state() == Ticket.State.HELD);
+        state.context().slurm().requeue(slurmJob, state.record().isPinned() || ticket.state() == Ticket.State.HELD);
         state.noteRequeue();
-        state.timers().forgetRelease();
-        state.timers().pollOften();
-        state.context().faults().reached(SlurmFaultPoint.SLURM_REQUEUED);
+        state.forgetRelease();
+        state.context().reached(SlurmFaultPoint.SLURM_REQUEUED);
     }
 
     void release(SlurmJob slurmJob) throws IOException {
@@ -45,7 +44,9 @@ record AllocationSteps(RequeueState state) {
             state.reservation().bind(slurmJob, state.record());
         } catch (SlurmException failed) {
             // If the controller answers this question, it has refused the request.
-            if (SlurmController.job(state.job().slurmId())
+            if (state.context()
+                    .slurm()
+                    .job(state.job().slurmId())
                     .filter(SlurmJob::isPending)
                     .isPresent()) {
                 leaveTarget(
@@ -58,18 +59,17 @@ record AllocationSteps(RequeueState state) {
             openLocalNode();
         }
         if (state.isLocal() || state.job().hasPeers()) {
-            Tickets.awaitNextSecond();
+            state.context().tickets().awaitNextSecond();
         }
-        SlurmController.release(slurmJob);
-        state.timers().noteRelease();
-        state.timers().pollOften();
+        state.context().slurm().release(slurmJob);
+        state.noteRelease();
         state.turn().pass();
-        state.context().faults().reached(SlurmFaultPoint.SLURM_RELEASED);
+        state.context().reached(SlurmFaultPoint.SLURM_RELEASED);
     }
 
     void switchTarget(SlurmJob slurmJob) throws IOException {
         if (slurmJob.isPending()) {
-            SlurmController.hold(slurmJob);
+            state.context().slurm().hold(slurmJob);
         }
         leaveTarget(
                 "Slurm has not started the job on " + state.record().target() + " within 90 s: " + slurmJob.reason(),
@@ -78,7 +78,7 @@ record AllocationSteps(RequeueState state) {
 
     /** A job with processes alternates between this node and the first target. */
     private void leaveTarget(String cause, int restarts) throws IOException {
-        if (state.fate() == LocalJobs.Fate.IS_STORED) {
+        if (state.fate() == JobProcesses.Fate.IS_STORED) {
             dropTarget(cause);
             return;
         }
@@ -89,7 +89,7 @@ record AllocationSteps(RequeueState state) {
                                 ? state.record().firstTarget()
                                 : state.context().self(),
                         restarts));
-        state.timers().forgetRelease();
+        state.forgetRelease();
     }
 
     void dropTarget(String cause) throws IOException {
@@ -99,23 +99,23 @@ record AllocationSteps(RequeueState state) {
     }
 
     void queue(SlurmJob slurmJob) throws IOException {
-        Tickets.queue(slurmJob, state.ticket());
+        state.context().tickets().queue(slurmJob, state.ticket());
         state.turn().pass();
-        state.context().faults().reached(SlurmFaultPoint.SLURM_QUEUED);
+        state.context().reached(SlurmFaultPoint.SLURM_QUEUED);
         state.store(state.record().with(RequeueRecord.Stage.DONE));
     }
 
     void openLocalNode() throws IOException {
-        state.context().watch().undrainingJobs().add(state.job().id());
+        state.context().local().keepOpen(state.job().id(), true);
         Optional<SlurmNode> drained =
-                SlurmController.node(state.context().self()).filter(SlurmNode::isDrained);
+                state.context().slurm().node(state.context().self()).filter(SlurmNode::isDrained);
         if (drained.isPresent()) {
             state.store(state.record()
                     .withDrainReason(
                             drained.get().reason().isEmpty()
                                     ? "unknown"
                                     : drained.get().reason()));
-            SlurmController.resume(state.context().self());
+            state.context().slurm().resume(state.context().self());
         }
     }
 }

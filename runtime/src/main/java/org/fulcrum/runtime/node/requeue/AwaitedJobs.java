@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
 final class AwaitedJobs {
     private static final Logger LOG = LoggerFactory.getLogger(AwaitedJobs.class);
 
-    private final LocalJobs jobs;
+    private final SlurmContext context;
     private final AtomicBoolean isStoreFailing = new AtomicBoolean();
 
-    AwaitedJobs(LocalJobs jobs) {
-        this.jobs = jobs;
+    AwaitedJobs(SlurmContext context) {
+        this.context = context;
     }
 
     /**
@@ -39,7 +39,7 @@ final class AwaitedJobs {
      *     checkpoint directory cannot be read
      */
     Optional<Awaited> afterRequeue(String slurmId, int uid) throws IOException, OperatorException {
-        Optional<SlurmJob> job = SlurmController.job(slurmId);
+        Optional<SlurmJob> job = context.slurm().job(slurmId);
         Optional<Ticket> ticket = job.flatMap(Ticket::of);
         if (ticket.isEmpty() && job.filter(found -> found.restarts() == 0).isPresent()) {
             return Optional.empty(); // sbatch has passed on the variables of a requeued job
@@ -48,7 +48,7 @@ final class AwaitedJobs {
             return ticket.map(open -> new Awaited(open.job(), open.isOfRestart()));
         }
         Optional<String> protectedId = ticket.filter(Ticket::isProtected).map(Ticket::job);
-        if (protectedId.isPresent() && !jobs.canStore()) {
+        if (protectedId.isPresent() && !context.canStore()) {
             throw new OperatorException(
                     Obstacle.STORAGE.code(),
                     "the job may have a checkpoint, but this node has no checkpoint.directory");
@@ -68,13 +68,13 @@ final class AwaitedJobs {
                 .filter(AwaitedJobs::mayBecomeJob)
                 .map(entry -> entry.lease().map(ImageLease::node).orElse(""))
                 .findFirst()
-                .or(() -> protectedId.flatMap(jobs::livingHome));
+                .or(() -> protectedId.flatMap(context.ports().site()::livingHome));
         if (home.isPresent()) {
-            jobs.reportPreemption(SlurmController.slurmName(home.get()), slurmId);
+            context.peers().reportChange(List.of(SlurmController.slurmName(home.get())), slurmId);
             throw new OperatorException("not-now", "the last copy of the job may still run");
         }
         if (ticket.isPresent()) {
-            Tickets.remove(slurmId, ticket.get().job());
+            context.tickets().remove(slurmId, ticket.get().job());
         }
         return Optional.empty();
     }
@@ -97,7 +97,7 @@ final class AwaitedJobs {
     /** After any other error than {@code not-now}, a proxy decides by the ticket alone, or gives up after 30 min. */
     private List<StoreEntry> list(String jobId, int uid) throws OperatorException {
         try {
-            List<StoreEntry> entries = jobs.storeEntries(jobId);
+            List<StoreEntry> entries = context.images().entries(jobId);
             for (StoreEntry entry : entries) {
                 // A damaged label of another job must not keep all requeued jobs of its user waiting.
                 if (entry.isUnreadable() && entry.mayBelongTo(uid)) {

@@ -7,6 +7,7 @@ import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.work.NodeClock;
 
 /** The answers of the controller that the handovers of a node share. Thread-safe. */
 record ClusterFacts(
@@ -14,10 +15,10 @@ record ClusterFacts(
     /** A drain uses answers of this age. The order of a person gets new ones. */
     static final Duration SHARED_AGE = Duration.ofSeconds(3);
 
-    ClusterFacts() {
+    ClusterFacts(NodeClock clock, SlurmController slurm) {
         this(
-                new Recent<>(SlurmController::settings),
-                new Recent<>(SlurmController::partitions),
-                new Recent<>(SlurmController::nodes));
+                new Recent<>(clock, slurm::settings),
+                new Recent<>(clock, slurm::partitions),
+                new Recent<>(clock, slurm::nodes));
     }
 }

@@ -11,12 +11,10 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
-import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.remotestart.CallerRights;
-import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.InnerSlurm;
-import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmRules;
 
@@ -31,44 +29,41 @@ public final class NetworkStarts {
     private static final String VARIABLE = "FULCRUM_NETWORK";
     private static final Duration SETTINGS_AGE = Duration.ofMinutes(1);
 
-    private final Requeue.Context context;
-    private final ClusterFacts cluster;
+    private final SlurmContext context;
     private final Map<ProcessId, Job> planned = new ConcurrentHashMap<>();
 
     /** The answer to a proxy that has started the holders. */
     public record Result(boolean hasStarted, Optional<String> warning) {}
 
-    NetworkStarts(Requeue.Context context, ClusterFacts cluster) {
+    NetworkStarts(SlurmContext context) {
         this.context = context;
-        this.cluster = cluster;
     }
 
     /** Returns whether a job asks for a job network, or gets one from its partition. */
-    static boolean isWanted(BatchProxy proxy, SlurmRules rules) {
+    static boolean isWanted(SlurmAllocation proxy, SlurmRules rules) {
         String choice = proxy.variable(VARIABLE);
         return choice.equals("on")
                 || !choice.equals("off") && rules.movablePartitions().contains(proxy.variable("SLURM_JOB_PARTITION"));
     }
 
     /** Returns a warning if the variable of a job has an unknown value. */
-    static Optional<String> warning(BatchProxy proxy) {
+    static Optional<String> warning(SlurmAllocation proxy) {
         return Optional.of(VARIABLE + " is ignored, because it must be on or off")
                 .filter(_ -> !proxy.variable(VARIABLE).matches("|on|off"));
     }
 
     /** Returns why a job cannot have a job network. Does not ask the controller. */
-    static Optional<String> obstacle(BatchProxy proxy) {
+    static Optional<String> obstacle(SlurmAllocation proxy) {
         if (!proxy.variable("SLURM_JOB_CPUS_PER_NODE").matches("\\d+(\\(x\\d+\\))?")) {
             return Optional.of("its nodes have different numbers of CPUs; submit it with --ntasks-per-node");
         }
-        return Optional.of("the site gives the job private directories")
-                .filter(_ -> proxy.hasOwnMounts(JobUnits.parent()));
+        return Optional.of("the site gives the job private directories").filter(_ -> proxy.hasPrivateDirectories());
     }
 
     /** Stores the job that a proxy will start, and returns its id. */
-    String plan(BatchProxy proxy, Job job) {
+    String plan(int proxyPid, Job job) {
         planned.keySet().removeIf(other -> !other.isAlive());
-        planned.put(ProcessId.of(proxy.pid()), job);
+        planned.put(ProcessId.of(proxyPid), job);
         return job.id();
     }
 
@@ -79,14 +74,15 @@ public final class NetworkStarts {
             if (job == null) {
                 throw new IOException("the daemon of this node has just restarted");
             }
-            SlurmJob slurmJob = SlurmController.job(job.slurmId())
+            SlurmJob slurmJob = context.slurm()
+                    .job(job.slurmId())
                     .filter(found -> found.owner().uid() == job.uid())
                     .orElseThrow(() -> new IOException("the controller does not know the job"));
             if (slurmJob.demands().hasDevices() || slurmJob.demands().isHeterogeneous()) {
                 throw new IOException("it is heterogeneous, or has generic resources, such as GPUs");
             }
-            InnerSlurm inner = InnerSlurm.of(cluster.settings().get(SETTINGS_AGE));
-            List<String> nodes = context.jobs().nodesOf(slurmJob);
+            InnerSlurm inner = InnerSlurm.of(context.cluster().settings().get(SETTINGS_AGE));
+            List<String> nodes = context.peers().nodesOf(slurmJob);
             if (nodes.size() > Part.MAX_COUNT || !nodes.getFirst().equals(context.self())) {
                 throw new IOException(
                         "it has more than " + Part.MAX_COUNT + " nodes, or its script does not run on the first one");

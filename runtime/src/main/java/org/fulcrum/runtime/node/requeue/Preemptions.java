@@ -3,20 +3,17 @@ package org.fulcrum.runtime.node.requeue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.ports.Evictions;
 import org.fulcrum.runtime.slurm.PreemptModes;
 import org.fulcrum.runtime.slurm.Recent;
-import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Stores the jobs that Slurm preempts, within their grace time. Thread-safe, but only one thread calls {@link #find}.
- */
+/** Stores the jobs that Slurm preempts, within their grace time. Thread-safe, except for {@link #find}. */
 final class Preemptions {
     private static final Logger LOG = LoggerFactory.getLogger(Preemptions.class);
     private static final long POLL_NANOS = 3_000_000_000L;
@@ -25,28 +22,31 @@ final class Preemptions {
     /** Max time for which the tasks of a job miss their SIGTERM, unless the job is being stored. */
     private static final long MAX_DELAY_SECONDS = 30;
 
-    private final Requeue.Context context;
+    private final SlurmContext context;
     private final ProtectedEnds ends;
-    private final Predicate<String> isInHandover;
-    private final Recent<PreemptModes> modes = new Recent<>(PreemptModes::read);
-    private long polledNanos = System.nanoTime();
+    private final Evictions evictions;
+    private final Recent<PreemptModes> modes;
+    private long polledNanos;
 
-    Preemptions(Requeue.Context context, ProtectedEnds ends, Predicate<String> isInHandover) {
+    Preemptions(SlurmContext context, ProtectedEnds ends, Evictions evictions) {
         this.context = context;
         this.ends = ends;
-        this.isInHandover = isInHandover;
+        this.evictions = evictions;
+        modes = new Recent<>(context.clock(), () -> PreemptModes.read(context.slurm()));
+        polledNanos = context.clock().nanos();
     }
 
     /** Reports the preempted jobs to their nodes, with one question for the whole cluster. */
     void find() {
-        if (!context.watch().isPresent()
-                || System.nanoTime() - polledNanos < POLL_NANOS
-                || !context.jobs().isFirstNode()) {
+        if (!context.local().isPresent()
+                || context.clock().nanos() - polledNanos < POLL_NANOS
+                || !context.canStore()
+                || !context.ports().site().isFirstStoringNode()) {
             return;
         }
-        polledNanos = System.nanoTime();
+        polledNanos = context.clock().nanos();
         try {
-            modes.get(MODES_AGE).preemptedJobs().forEach(this::report);
+            modes.get(MODES_AGE).preemptedJobs(context.slurm()).forEach(this::report);
         } catch (IOException e) {
             LOG.debug("cannot find the jobs that Slurm preempts", e);
         }
@@ -54,13 +54,14 @@ final class Preemptions {
 
     private void report(SlurmJob job) {
         if (!job.nodes().isEmpty() && Ticket.of(job).filter(Ticket::isOpen).isEmpty()) {
-            context.jobs().reportPreemption(job.nodes().getFirst(), job.id());
+            context.peers().reportChange(job.nodes().subList(0, 1), job.id());
         }
     }
 
     /** Returns the controller's record of a job, if the job is in the grace time before a requeue. */
     private Optional<SlurmJob> confirm(Job job) throws IOException {
-        Optional<SlurmJob> found = SlurmController.job(job.slurmId())
+        Optional<SlurmJob> found = context.slurm()
+                .job(job.slurmId())
                 .filter(slurmJob -> slurmJob.owner().uid() == job.uid()
                         && slurmJob.isPreempted()
                         && slurmJob.state().matches("RUNNING|SIGNALING"));
@@ -77,10 +78,13 @@ final class Preemptions {
      * allocation already.
      */
     void check(String slurmId) {
-        context.jobs().runningJobs().stream()
-                .filter(job -> job.slurmId().equals(slurmId) && job.position() == 0 && !isInHandover.test(job.id()))
+        context.jobs().running().stream()
+                .filter(job -> job.slurmId().equals(slurmId)
+                        && job.position() == 0
+                        && !context.controller().status(job.id()).has(JobOperation.HANDOVER))
                 .filter(job -> job.isPart()
-                        || BatchProxy.find(context.self(), job)
+                        || context.local()
+                                .allocationOf(job)
                                 .filter(proxy ->
                                         !proxy.variable("SLURM_JOB_NUM_NODES").equals("1"))
                                 .isEmpty())
@@ -91,7 +95,7 @@ final class Preemptions {
         try {
             if ((!job.isProtected() || !ends.abortIfRequeued(job))
                     && confirm(job).isPresent()) {
-                Tenants.hibernate(context, job, MoveCause.PRIORITY, "Slurm preempts it");
+                evictions.evict(job, MoveCause.PRIORITY, "Slurm preempts it");
             }
         } catch (IOException e) {
             LOG.debug("job {} continues until the next report", job.id(), e);
@@ -103,8 +107,8 @@ final class Preemptions {
      * grace time.
      */
     boolean delaysSignal(Job part) throws IOException {
-        Optional<SlurmJob> job = (context.jobs().canStore() ? confirm(part) : Optional.<SlurmJob>empty())
-                .filter(found -> mayStillBeStored(found, System.currentTimeMillis() / 1000));
+        Optional<SlurmJob> job = (context.canStore() ? confirm(part) : Optional.<SlurmJob>empty())
+                .filter(found -> mayStillBeStored(found, context.clock().epochMillis() / 1000));
         job.filter(_ -> part.position() == 1).ifPresent(this::report);
         return job.isPresent();
     }

@@ -1,19 +1,15 @@
 package org.fulcrum.runtime.node.requeue;
 
-import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,13 +18,10 @@ import org.slf4j.LoggerFactory;
 record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd ending) {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessSteps.class);
 
-    /** Time between SIGTERM and SIGKILL for a job that Slurm has ended, as Slurm's default. */
-    private static final int KILL_WAIT_MILLIS = 30_000;
-
     void giveBack() throws IOException {
-        Optional<BatchProxy> proxy = BatchProxy.find(state.context().self(), state.job());
+        Optional<SlurmAllocation> proxy = state.context().local().allocationOf(state.job());
         if (proxy.isPresent()) {
-            state.interim().giveTo(proxy.get());
+            proxy.get().attach(state.job(), false);
             ending.finish(Optional.empty());
         } else {
             endProcesses();
@@ -37,12 +30,12 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
 
     /** Continues with a job that is stored. */
     void proceed() throws IOException {
-        state.interim().clear();
+        state.context().local().killDetached(state.job());
         // The ticket has the time that was left before the job was stored.
         state.store(state.record()
-                .paused(true, System.currentTimeMillis() - frozenMillis())
+                .paused(true, state.context().clock().epochMillis() - frozenMillis())
                 .with(RequeueRecord.Stage.REQUEUING));
-        state.context().faults().reached(SlurmFaultPoint.SLURM_STORED);
+        state.context().reached(SlurmFaultPoint.SLURM_STORED);
     }
 
     private long frozenMillis() {
@@ -54,7 +47,7 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
     void pause() throws IOException {
         String cause = "Slurm has not started the job on " + state.record().target() + " in time: "
                 + (state.trouble().isEmpty() ? state.waitsFor() : state.trouble());
-        long now = System.currentTimeMillis();
+        long now = state.context().clock().epochMillis();
         MoveResult stored;
         try {
             stored = state.moveTo(Job.STORAGE);
@@ -64,7 +57,7 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
         }
         if (stored.succeeded()) {
             state.setResult(stored);
-            state.interim().clear();
+            state.context().local().killDetached(state.job());
             state.store(state.record().paused(true, now));
             allocation.dropTarget(cause);
         } else {
@@ -74,26 +67,26 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
                     state.job().label(),
                     stored.describe(),
                     cause);
-            state.interim().setFrozen(true);
-            state.store(state.record().paused(true, System.currentTimeMillis()));
+            state.context().local().setFrozen(state.job(), true);
+            state.store(state.record().paused(true, state.context().clock().epochMillis()));
         }
     }
 
     private void thaw() throws IOException {
-        state.interim().setFrozen(false);
+        state.context().local().setFrozen(state.job(), false);
         if (state.record().isPaused()) {
-            state.store(state.record().paused(false, System.currentTimeMillis()));
+            state.store(state.record().paused(false, state.context().clock().epochMillis()));
         }
     }
 
     void enterLocalAllocation() throws IOException {
-        Optional<BatchProxy> proxy = BatchProxy.find(state.context().self(), state.job())
+        Optional<SlurmAllocation> proxy = state.context()
+                .local()
+                .allocationOf(state.job())
                 .filter(found -> found.awaits(state.job().id()));
         if (proxy.isPresent()) {
             thaw();
-            Set<Integer> processes = state.interim().processes();
-            state.interim().giveTo(proxy.get());
-            processes.forEach(proxy.get()::shareProcessors);
+            proxy.get().attach(state.job(), true);
             LOG.info(
                     LogEvent.SLURM_HANDOVER,
                     "job {} has an allocation on this node again",
@@ -106,7 +99,7 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
         if (state.record().hasPlaceholder()) { // the reservation keeps all other jobs off the node
             state.reservation().remove(Optional.of(slurmJob));
         }
-        state.context().faults().reached(SlurmFaultPoint.SLURM_ALLOCATED);
+        state.context().reached(SlurmFaultPoint.SLURM_ALLOCATED);
         thaw();
         try {
             state.setResult(state.moveTo(state.record().target()));
@@ -114,7 +107,7 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
             state.end().completeExceptionally(inDoubt);
             return;
         } finally {
-            state.timers().restartWait();
+            state.restartWait();
         }
         if (state.result() instanceof MoveResult.Refused(List<Reason> blockers)) {
             // The job has lost its allocation, so this is more than a refusal.
@@ -125,19 +118,14 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
             ending.finish(Optional.empty());
         } else if (!(state.result() instanceof MoveResult.Ended)) {
             state.store(state.record().withTarget(state.context().self(), slurmJob.restarts()));
-            state.timers().forgetRelease();
+            state.forgetRelease();
         }
     }
 
     /** Ends a job that Slurm has ended, as Slurm would have done. {@link RequeueEnd#cleanUp} kills the rest. */
     void endProcesses() throws IOException {
         state.setResult(new MoveResult.Ended());
-        state.interim().setFrozen(false);
-        if (state.interim().processes().contains(state.job().firstPid())) {
-            ProcessId first = new ProcessId(state.job().firstPid(), state.job().firstStartTicks());
-            first.signal(SIGTERM);
-            first.awaitEnd(KILL_WAIT_MILLIS);
-        }
+        state.context().local().terminate(state.job());
         ending.finish(Optional.empty());
     }
 }

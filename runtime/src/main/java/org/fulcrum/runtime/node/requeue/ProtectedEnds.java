@@ -1,14 +1,15 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.lifecycle.RunningJob;
+import org.fulcrum.runtime.lifecycle.StepResult;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,24 +18,12 @@ import org.slf4j.LoggerFactory;
  * Tells the real end of a protected job from a requeue, which ends the job's processes in the same way. The controller
  * changes its record of a job before it sends a signal, so its answer decides. Thread-safe.
  */
-public final class ProtectedEnds {
+record ProtectedEnds(SlurmContext context) {
 
     /** Why a job that Slurm is ending gets no further checkpoint. */
     static final String REQUEUED = "Slurm has requeued it";
 
     private static final Logger LOG = LoggerFactory.getLogger(ProtectedEnds.class);
-    private static final long RETRY_NANOS = 1_000_000_000;
-
-    private final Requeue.Context context;
-    private final Predicate<String> isRequeuedByHandover;
-
-    /** The jobs that have got the SIGTERM of a requeue. A later checkpoint would contain the effects of that signal. */
-    private final Set<String> givenUp = ConcurrentHashMap.newKeySet();
-
-    ProtectedEnds(Requeue.Context context, Predicate<String> isRequeuedByHandover) {
-        this.context = context;
-        this.isRequeuedByHandover = isRequeuedByHandover;
-    }
 
     /**
      * Returns whether Slurm has taken away the allocation in which a job has run on a node, and will start the job
@@ -53,11 +42,18 @@ public final class ProtectedEnds {
      * question.
      */
     private boolean isRequeued(Job job) throws IOException {
-        return !isRequeuedByHandover.test(job.id())
-                && SlurmController.job(job.slurmId())
+        return !isRequeuedByHandover(job)
+                && context.slurm()
+                        .job(job.slurmId())
                         .filter(found -> isRequeued(found, job.id(), context.self()))
                         .isPresent()
-                && !isRequeuedByHandover.test(job.id());
+                && !isRequeuedByHandover(job);
+    }
+
+    private boolean isRequeuedByHandover(Job job) {
+        return Requeue.in(context.controller().status(job.id()))
+                .filter(Requeue::mayHaveRequeued)
+                .isPresent();
     }
 
     private JobCheckpoints checkpoints() {
@@ -73,7 +69,11 @@ public final class ProtectedEnds {
     }
 
     boolean isGivenUp(Job job) {
-        return givenUp.contains(job.id());
+        return context.controller()
+                .status(job.id())
+                .runningAs(job)
+                .filter(running -> running.is(RunningJob.Mark.SIGNALLED))
+                .isPresent();
     }
 
     /**
@@ -88,7 +88,7 @@ public final class ProtectedEnds {
             abort(job);
             return true;
         }
-        givenUp.add(job.id());
+        context.controller().observe(job, running -> running.with(RunningJob.Mark.SIGNALLED, true));
         checkpoints().withdraw(job, REQUEUED);
         return false;
     }
@@ -105,49 +105,34 @@ public final class ProtectedEnds {
         return isRequeued;
     }
 
-    /**
-     * Follows the end of a job's first process. Runs {@code record} when the end is decided. Does not wait for the
-     * controller.
-     */
-    public void decide(Job job, Runnable record) {
-        if (!job.isOfSlurm() || !isUndecided(job)) {
-            givenUp.remove(job.id());
-            record.run();
-            return;
-        }
-        Thread.ofPlatform().daemon().name("end " + job.id()).start(() -> {
-            for (boolean isFirst = true; isUndecided(job) && !tryToDecide(job, isFirst); isFirst = false) {
-                LockSupport.parkNanos(RETRY_NANOS);
-            }
-            givenUp.remove(job.id());
-            record.run();
-        });
-    }
-
-    private boolean isUndecided(Job job) {
-        return job.isProtected()
-                && checkpoints().statusOf(job).isPresent()
-                && context.jobs().fateOf(job) == LocalJobs.Fate.RUNS_HERE
-                && context.moves().waitStatus(job).isEmpty();
-    }
-
-    private boolean tryToDecide(Job job, boolean logsFailure) {
+    /** Decides about a job whose first process has exited, and then records its end. */
+    StepResult decide(JobStatus status) {
+        Job job = status.runningJob();
         try {
-            if (isGivenUp(job) || !abortIfRequeued(job)) {
+            if (isUndecided(job) && (isGivenUp(job) || !abortIfRequeued(job))) {
                 checkpoints().withdraw(job, "it has ended");
             }
-            return true;
         } catch (IllegalStateException e) {
             LOG.debug("job {} has lost its guard", job.id(), e);
+            return new StepResult.Failed(Failures.describe(e), true);
         } catch (IOException e) {
-            if (logsFailure) {
+            if (status.lastAttempt(JobOperation.END_CHECK).isEmpty()) {
                 LOG.warn(
                         LogEvent.SLURM_FAILED,
                         "the end of job {} waits for Slurm's controller: {}",
                         job.label(),
                         e.getMessage());
             }
+            return new StepResult.Failed(Failures.describe(e), true);
         }
-        return false;
+        context.jobs().recordEnd(job);
+        return StepResult.FINAL;
+    }
+
+    private boolean isUndecided(Job job) {
+        return job.isProtected()
+                && checkpoints().statusOf(job).isPresent()
+                && context.jobs().fateOf(job) == JobProcesses.Fate.RUNS_HERE
+                && context.moves().waitStatus(job).isEmpty();
     }
 }

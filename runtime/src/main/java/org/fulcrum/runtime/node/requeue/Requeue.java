@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,47 +13,52 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
-import org.fulcrum.runtime.move.steps.FaultPoints;
-import org.fulcrum.runtime.node.slurm.SlurmWatch;
-import org.fulcrum.runtime.slurm.BatchProxy;
-import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.lifecycle.JobSteps;
+import org.fulcrum.runtime.lifecycle.StepResult;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.SlurmJob;
-import org.fulcrum.runtime.slurm.SlurmNode;
-import org.fulcrum.runtime.wire.RecordFiles;
 
 /**
  * Takes one running job from its allocation to a new one, or into storage and Slurm's queue. Carries out the steps of
- * {@link RequeueRules}. One thread calls {@link #begin} and {@link #run}.
+ * {@link RequeueRules}.
  */
-final class Requeue {
+final class Requeue implements JobSteps {
+    /** The pause between two questions to Slurm grows from the first of these times to the second. */
+    private static final long FIRST_POLL_MILLIS = 200;
 
-    /** The parts of the node that all requeues use. */
-    record Context(
-            String self,
-            JobMoves moves,
-            LocalJobs jobs,
-            SlurmWatch watch,
-            RecordFiles<RequeueRecord> records,
-            FaultPoints faults) {}
+    private static final long MAX_POLL_MILLIS = 2_000;
+
+    /** The facts with which a new handover begins. {@code afterReservation} frees the room that a placeholder holds. */
+    record Beginning(SlurmJob slurmJob, SlurmAllocation allocation, Runnable afterReservation) {}
 
     private final RequeueState state;
     private final AllocationSteps allocation;
     private final ProcessSteps processes;
     private final RequeueEnd ending;
-    private final Instant started = Instant.now();
-    private volatile boolean isStopped;
+    private final Instant started;
+    private Optional<Beginning> beginning;
+    private long pollMillis = FIRST_POLL_MILLIS;
 
-    /** With {@code isInherited}, an earlier runtime has begun the handover. */
+    /** Without a beginning, an earlier runtime has begun the handover. */
     Requeue(
-            Context context,
+            SlurmContext context,
             RequeueRecord record,
             JobMoves.Options options,
             Consumer<Reason> warnings,
-            boolean isInherited) {
-        state = new RequeueState(context, record, options, warnings, isInherited);
+            Optional<Beginning> beginning) {
+        this.beginning = beginning;
+        started = Instant.ofEpochMilli(context.clock().epochMillis());
+        state = new RequeueState(context, record, options, warnings, beginning.isEmpty());
         allocation = new AllocationSteps(state);
         ending = new RequeueEnd(state);
         processes = new ProcessSteps(state, allocation, ending);
+    }
+
+    static Optional<Requeue> in(JobStatus status) {
+        return status.steps(JobOperation.HANDOVER, Requeue.class);
     }
 
     Job job() {
@@ -70,12 +76,12 @@ final class Requeue {
 
     /** Returns whether the handover needs help, because a step has failed or the job is frozen. */
     boolean isStuck() {
-        return !state.trouble().isEmpty() || state.record().isPaused() && state.fate() == LocalJobs.Fate.RUNS_HERE;
+        return !state.trouble().isEmpty() || state.record().isPaused() && state.fate() == JobProcesses.Fate.RUNS_HERE;
     }
 
     /** Returns what the job waits for; empty while it does not wait for Slurm. */
     Optional<JobWait> describeWait() {
-        boolean isFrozen = state.record().isPaused() && state.fate() == LocalJobs.Fate.RUNS_HERE;
+        boolean isFrozen = state.record().isPaused() && state.fate() == JobProcesses.Fate.RUNS_HERE;
         return Optional.of(state.trouble().isEmpty() ? state.waitsFor() : state.trouble())
                 .filter(cause -> !cause.isEmpty())
                 .map(cause -> new JobWait(
@@ -95,42 +101,53 @@ final class Requeue {
     /** Lets the job get an allocation on this node again. Returns the former target. */
     String cancel(String by) {
         state.cancel(by);
+        state.context().controller().wake(job().id(), JobOperation.HANDOVER);
         return state.record().firstTarget();
     }
 
-    /** Leaves the rest to the next runtime. */
-    void stop() {
-        isStopped = true;
-    }
-
-    /** Carries out {@link RequeueStart#begin}. */
-    void begin(SlurmJob slurmJob, BatchProxy proxy, Runnable afterReservation) {
-        new RequeueStart(state, allocation).begin(slurmJob, proxy, afterReservation);
-    }
-
-    /** Returns when the job has an allocation, waits in storage or has ended, and nothing is left behind. */
-    void run() {
-        while (!isStopped) {
-            try {
-                RequeueRules.Answer answer = ask();
-                RequeueRules.Step step = RequeueRules.next(state.record(), facts(answer));
-                RequeueRecord before = state.record();
-                carryOut(step, answer);
-                if (step == RequeueRules.Step.CLEAN_UP) {
-                    state.end().complete(state.result());
-                    return;
-                }
-                if (!(answer instanceof RequeueRules.Answer.Silence)) {
-                    state.clearTrouble();
-                }
-                if (!state.record().equals(before)) {
-                    continue;
-                }
-            } catch (IOException | RuntimeException | Error e) {
-                state.noteTrouble(e);
-            }
-            state.timers().awaitNextPoll();
+    /**
+     * The handover is done when the job has an allocation, waits in storage or has ended, and nothing is left behind.
+     */
+    @Override
+    public StepResult next() {
+        if (beginning.isPresent()) {
+            Beginning first = beginning.get();
+            beginning = Optional.empty();
+            new RequeueStart(state, allocation).begin(first.slurmJob, first.allocation, first.afterReservation);
+            return new StepResult.Again(Duration.ZERO);
         }
+        try {
+            RequeueRules.Answer answer = ask();
+            RequeueRules.Step step = RequeueRules.next(state.record(), facts(answer));
+            RequeueRecord before = state.record();
+            carryOut(step, answer);
+            if (step == RequeueRules.Step.CLEAN_UP) {
+                return StepResult.DONE;
+            }
+            if (!(answer instanceof RequeueRules.Answer.Silence)) {
+                state.clearTrouble();
+            }
+            if (step == RequeueRules.Step.REQUEUE || step == RequeueRules.Step.RELEASE) {
+                pollMillis = FIRST_POLL_MILLIS;
+            }
+            if (!state.record().equals(before)) {
+                return new StepResult.Again(Duration.ZERO);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            state.noteTrouble(e);
+        }
+        Duration pause = Duration.ofMillis(pollMillis);
+        pollMillis = Math.min(MAX_POLL_MILLIS, pollMillis + pollMillis / 8);
+        return new StepResult.Again(pause);
+    }
+
+    @Override
+    public void ended() {
+        state.end().complete(state.result());
+    }
+
+    @Override
+    public void abandoned() {
         state.end()
                 .completeExceptionally(new OperatorException(
                         "stopping",
@@ -144,7 +161,8 @@ final class Requeue {
         }
         try {
             Optional<SlurmJob> living =
-                    SlurmController.job(state.job().slurmId()).filter(found -> !found.isOver());
+                    state.context().slurm().job(state.job().slurmId()).filter(found -> !found.isOver());
+            living.ifPresent(state.turn()::observe);
             state.setWaitsFor(living.filter(found -> !found.isAllocated())
                     .map(SlurmJob::waitsFor)
                     .orElse(""));
@@ -158,17 +176,17 @@ final class Requeue {
 
     private RequeueRules.Facts facts(RequeueRules.Answer answer) {
 
-        boolean isMoving = state.context().moves().openMoves().stream()
-                .anyMatch(move -> move.job().id().equals(state.job().id()));
+        boolean isMoving =
+                state.context().controller().status(job().id()).copy().isPresent();
         return new RequeueRules.Facts(
                 state.context().self(),
                 answer,
                 state.fate(),
                 isMoving,
-                state.timers().waited(),
-                state.timers().sinceRelease(),
+                state.waited(),
+                state.sinceRelease(),
                 state.cancelledBy().isPresent(),
-                state.context().watch().node().filter(SlurmNode::awaitsShutdown).isPresent());
+                state.context().local().awaitsShutdown());
     }
 
     private void carryOut(RequeueRules.Step step, RequeueRules.Answer answer) throws IOException {

@@ -13,12 +13,8 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.linux.agent.ProcessId;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.sys.JobUnits;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
-import org.fulcrum.runtime.slurm.BatchProxy;
-import org.fulcrum.runtime.slurm.JobGroups;
+import org.fulcrum.runtime.node.allocation.HandoverWarnings;
+import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.PowerSaving;
 import org.fulcrum.runtime.slurm.SiteReservations;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -26,7 +22,6 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmSettings;
-import org.fulcrum.runtime.slurm.StepHistory;
 
 /**
  * Checks whether a running job can leave its allocation, and in which way. Asks the controller.
@@ -39,7 +34,7 @@ import org.fulcrum.runtime.slurm.StepHistory;
 record RequeueCheck(
         Job job,
         SlurmJob slurmJob,
-        BatchProxy proxy,
+        SlurmAllocation proxy,
         SlurmNode node,
         boolean partitionStartsJobs,
         Optional<String> directObstacle,
@@ -60,27 +55,22 @@ record RequeueCheck(
     }
 
     /** Does the checks that need no controller. */
-    static BatchProxy localChecks(String self, Job job, LocalJobs jobs) throws OperatorException {
-        BatchProxy proxy = BatchProxy.find(self, job)
+    static SlurmAllocation localChecks(SlurmContext context, Job job) throws OperatorException {
+        SlurmAllocation proxy = context.local()
+                .allocationOf(job)
                 .orElseThrow(() -> refusal(
                         job,
                         "has no batch script with Fulcrum's proxy on this node; see docs/administrators/slurm.md"
                                 + AS_GUESTS));
-        if (JobGroups.isFrozen(proxy.pid())) {
+        if (proxy.isSuspended()) {
             throw refusal(job, "is suspended");
         }
         if (proxy.hasRunningStep(job)) {
             throw refusal(job, "has a running srun" + (job.isPart() ? "" : ADVICE) + AS_GUESTS);
         }
-        Set<Integer> others = proxy.followers();
-        others.removeAll(jobs.members(job));
-        for (int pid : others) {
-            if (ProcessId.of(pid).isAlive()
-                    && !ProcFs.status(pid, "Name").orElse("fulcrum-").startsWith("fulcrum-")
-                    && !jobs.members(job).contains(pid)
-                    && ProcessId.of(pid).isAlive()) {
-                throw refusal(job, "has process " + pid + ", which is no part of job " + job.id() + AS_GUESTS);
-            }
+        Optional<Integer> stray = proxy.strayProcess(() -> context.jobs().members(job));
+        if (stray.isPresent()) {
+            throw refusal(job, "has process " + stray.get() + ", which is no part of job " + job.id() + AS_GUESTS);
         }
         return proxy;
     }
@@ -88,30 +78,31 @@ record RequeueCheck(
     /**
      * Does all checks, and throws the first obstacle. {@code maxAge} applies to the answers about the whole cluster.
      */
-    static RequeueCheck of(String self, Job job, LocalJobs jobs, ClusterFacts cluster, Duration maxAge)
-            throws OperatorException, IOException {
-        SlurmJob slurmJob = SlurmController.job(job.slurmId())
+    static RequeueCheck of(SlurmContext context, Job job, Duration maxAge) throws OperatorException, IOException {
+        SlurmJob slurmJob = context.slurm()
+                .job(job.slurmId())
                 .filter(found -> found.owner().uid() == job.uid())
                 .orElseThrow(() -> refusal(job, "is unknown to the controller"));
         if (Ticket.of(slurmJob).filter(Ticket::isOpen).isPresent()) {
             throw new OperatorException(
                     "not-now", "the last handover of job " + job.id() + " has not ended; try again");
         }
-        Optional<String> obstacle = obstacle(slurmJob, job.parts().size(), System.currentTimeMillis());
+        Optional<String> obstacle =
+                obstacle(slurmJob, job.parts().size(), context.clock().epochMillis());
         if (obstacle.isPresent()) {
             throw refusal(job, obstacle.get() + AS_GUESTS);
         }
-        BatchProxy proxy = localChecks(self, job, jobs);
-        SlurmSettings settings = cluster.settings().get(maxAge);
+        SlurmAllocation proxy = localChecks(context, job);
+        SlurmSettings settings = context.cluster().settings().get(maxAge);
         Optional<String> setting = settingsObstacle(proxy, job.position() == 0, settings);
         if (setting.isPresent()) {
             throw refusal(job, setting.get());
         }
-        long lastStepSeconds = job.isPart() ? 0 : new StepHistory(proxy.job()).lastChangeSeconds();
+        long lastStepSeconds = job.isPart() ? 0 : proxy.lastStepSeconds();
         if (slurmJob.isPreempted() && lastStepSeconds >= slurmJob.times().preemptSeconds() - CLOCK_SKEW_SECONDS) {
             throw refusal(job, "must start again, because the preemption may have killed its srun" + ADVICE);
         }
-        String script = job.isPart() ? "" : script(settings, self, job.slurmId());
+        String script = job.isPart() ? "" : context.local().script(settings, job.slurmId());
         boolean startsSteps = lastStepSeconds != 0
                 || HandoverWarnings.containsSrun(script)
                 || Ticket.of(slurmJob)
@@ -122,15 +113,16 @@ record RequeueCheck(
                     job,
                     "uses srun, which would still ask this node after the move; let the script unset " + STEP_MANAGER);
         }
-        SlurmNode node =
-                SlurmController.node(self).orElseThrow(() -> refusal(job, "runs on a node that Slurm does not know"));
-        List<SlurmPartition> partitions = cluster.partitions().get(maxAge);
+        SlurmNode node = context.slurm()
+                .node(context.self())
+                .orElseThrow(() -> refusal(job, "runs on a node that Slurm does not know"));
+        List<SlurmPartition> partitions = context.cluster().partitions().get(maxAge);
         List<Reason> warnings = Stream.of(
                         settings.handoverRisks().stream()
                                 .map(SlurmSettings.Problem::describe)
                                 .toList(),
                         HandoverWarnings.ofScript(script),
-                        HandoverWarnings.ofBindings(proxy))
+                        proxy.bindingWarnings())
                 .flatMap(List::stream)
                 .map(Obstacle.SLURM::warning)
                 .toList();
@@ -143,16 +135,16 @@ record RequeueCheck(
                         .filter(partition ->
                                 partition.name().equals(slurmJob.demands().partition()))
                         .allMatch(SlurmPartition::startsJobs),
-                settings.epilogObstacles(self).stream()
+                settings.epilogObstacles(context.self()).stream()
                         .findFirst()
                         .map(SlurmSettings.Problem::describe)
                         .or(() -> shutdownObstacle(node)),
                 warnings,
-                PowerSaving.idleLimit(settings, node, partitions),
+                PowerSaving.idleLimit(context.slurm(), settings, node, partitions),
                 startsSteps);
     }
 
-    private static Optional<String> settingsObstacle(BatchProxy proxy, boolean hasOutput, SlurmSettings settings) {
+    private static Optional<String> settingsObstacle(SlurmAllocation proxy, boolean hasOutput, SlurmSettings settings) {
         return settings.trackingObstacle()
                 .map(problem -> "cannot change its node: " + problem.describe())
                 .or(() -> Optional.of(
@@ -165,11 +157,12 @@ record RequeueCheck(
      * network.
      */
     static Optional<String> obstacleAtStart(
-            String self, SlurmJob job, BatchProxy proxy, int parts, SlurmSettings settings) {
-        return obstacle(job, parts, System.currentTimeMillis())
+            SlurmContext context, SlurmJob job, SlurmAllocation proxy, int parts, SlurmSettings settings) {
+        return obstacle(job, parts, context.clock().epochMillis())
                 .or(() -> settingsObstacle(proxy, true, settings))
                 .or(() -> Optional.of("cannot hibernate while its srun runs" + ADVICE)
-                        .filter(_ -> parts == 0 && HandoverWarnings.containsSrun(script(settings, self, job.id()))));
+                        .filter(_ -> parts == 0
+                                && HandoverWarnings.containsSrun(context.local().script(settings, job.id()))));
     }
 
     /** After the requeue, Slurm takes the node for idle while the processes are still there. */
@@ -187,7 +180,7 @@ record RequeueCheck(
 
     /** Returns whether the job must go through storage, because a requeue removes its private directories. */
     boolean hasPrivateDirectories() {
-        return proxy.hasOwnMounts(JobUnits.parent());
+        return proxy.hasPrivateDirectories();
     }
 
     /**
@@ -258,14 +251,9 @@ record RequeueCheck(
     }
 
     /** Returns whether Slurm appends to a job's output after a requeue. */
-    static boolean keepsOutput(BatchProxy proxy, SlurmSettings settings) {
+    static boolean keepsOutput(SlurmAllocation proxy, SlurmSettings settings) {
         String mode = proxy.variable("SLURM_OPEN_MODE");
         return mode.isEmpty() ? settings.appendsOutput() : mode.startsWith("a");
-    }
-
-    static String script(SlurmSettings settings, String self, String slurmId) {
-        return KernelFiles.read(
-                settings.spoolDirectory(self).resolve("job%05d".formatted(Long.parseLong(slurmId)), "slurm_script"));
     }
 
     /**
@@ -273,11 +261,12 @@ record RequeueCheck(
      *
      * @param goesFirst whether the job may take room that Slurm keeps for a job that waits
      */
-    Set<String> nodesWithRoom(List<SlurmNode> nodes, boolean goesFirst) throws IOException {
-        Set<String> excluded = SlurmController.names(slurmJob.demands().excludedNodes());
+    Set<String> nodesWithRoom(SlurmContext context, List<SlurmNode> nodes, boolean goesFirst) throws IOException {
+        Set<String> excluded = context.slurm().names(slurmJob.demands().excludedNodes());
         // For a job with one node, Slurm itself checks the reserved cores.
-        SiteReservations reserved = job.hasPeers() ? SiteReservations.read() : new SiteReservations(List.of());
-        long nowSeconds = System.currentTimeMillis() / 1000;
+        SiteReservations reserved =
+                job.hasPeers() ? SiteReservations.read(context.slurm()) : new SiteReservations(List.of());
+        long nowSeconds = context.clock().epochMillis() / 1000;
         return nodes.stream()
                 .filter(to -> !to.name().equals(node.name())
                         && !slurmJob.isOn(to.name())

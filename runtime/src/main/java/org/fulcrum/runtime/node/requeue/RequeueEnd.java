@@ -7,7 +7,7 @@ import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
 /**
@@ -22,24 +22,25 @@ record RequeueEnd(RequeueState state) {
         if (hasResumed
                 && state.result() instanceof MoveResult.Moved(MoveCost cost, List<Reason> _)
                 && cost.to().equals(Job.STORAGE)) {
-            double totalMillis = state.timers().totalMillis();
+            double totalMillis = (double) state.totalMillis();
             state.setResult(new MoveResult.Moved(
                     new MoveCost(cost.from(), state.record().target(), cost.bytes(), totalMillis, (double)
-                            (System.currentTimeMillis() - state.record().pausedMillis()))));
+                            (state.context().clock().epochMillis()
+                                    - state.record().pausedMillis()))));
         }
         state.store(state.record().with(RequeueRecord.Stage.DONE));
-        state.context().faults().reached(SlurmFaultPoint.SLURM_MOVED);
+        state.context().reached(SlurmFaultPoint.SLURM_MOVED);
     }
 
     void cleanUp(RequeueRules.Answer answer, Optional<SlurmJob> living) throws IOException {
-        state.interim().remove();
+        state.context().local().removeDetached(state.job());
         if (answer instanceof RequeueRules.Answer.Silence) {
             throw new IOException(state.trouble());
         }
         if (!state.record().drainReason().isEmpty()) {
-            SlurmController.drain(state.context().self(), state.record().drainReason());
+            state.context().slurm().drain(state.context().self(), state.record().drainReason());
         }
-        state.context().watch().undrainingJobs().remove(state.job().id());
+        state.context().local().keepOpen(state.job().id(), false);
         state.turn().pass();
         Ticket ticket = state.ticket();
         boolean isLatest = living.flatMap(Ticket::of)
@@ -49,23 +50,33 @@ record RequeueEnd(RequeueState state) {
             state.reservation().remove(living);
         }
         // The node that resumes a stored job settles its ticket.
-        if (isLatest && living.isPresent() && state.fate() != LocalJobs.Fate.IS_STORED && !hasResumedHere()) {
+        if (isLatest && living.isPresent() && state.fate() != JobProcesses.Fate.IS_STORED && !hasResumedHere()) {
             settle(ticket);
+            state.context().peers().wakeFurtherParts(living.get());
         }
-        state.context().records().delete(state.job().id());
+        state.context().slurmPorts().records().delete(state.job().id());
     }
 
     private boolean hasResumedHere() {
-        return state.record().isPaused() && state.fate() == LocalJobs.Fate.HAS_LEFT;
+        return state.record().isPaused() && state.fate() == JobProcesses.Fate.HAS_LEFT;
     }
 
     private void settle(Ticket ticket) throws IOException {
         if (state.record().ticketText().isEmpty()) { // release 0.2 has begun the handover
-            SlurmController.change(
-                    state.job().slurmId(),
-                    now -> now.isRequeueable() && !state.record().wasRequeueable() ? List.of("Requeue=0") : List.of());
+            state.context()
+                    .slurm()
+                    .change(
+                            state.job().slurmId(),
+                            now -> now.isRequeueable() && !state.record().wasRequeueable()
+                                    ? List.of("Requeue=0")
+                                    : List.of());
             return;
         }
-        Tickets.settle(state.job().slurmId(), ticket, state.record().endMillis(System.currentTimeMillis()));
+        state.context()
+                .tickets()
+                .settle(
+                        state.job().slurmId(),
+                        ticket,
+                        state.record().endMillis(state.context().clock().epochMillis()));
     }
 }

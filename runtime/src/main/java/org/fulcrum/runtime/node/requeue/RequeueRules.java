@@ -2,6 +2,7 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
 /**
@@ -72,7 +73,7 @@ final class RequeueRules {
     record Facts(
             String self,
             Answer answer,
-            LocalJobs.Fate fate,
+            JobProcesses.Fate fate,
             boolean isMoving,
             Duration sinceRequeue,
             Optional<Duration> sinceRelease,
@@ -86,7 +87,7 @@ final class RequeueRules {
             return Step.WAIT;
         }
         return switch (record.stage()) {
-            case PREPARING -> facts.fate == LocalJobs.Fate.IS_STORED ? Step.PROCEED : Step.GIVE_BACK;
+            case PREPARING -> facts.fate == JobProcesses.Fate.IS_STORED ? Step.PROCEED : Step.GIVE_BACK;
             case REQUEUING ->
                 switch (facts.fate) {
                     case HAS_LEFT -> Step.FINISH;
@@ -102,7 +103,7 @@ final class RequeueRules {
         if (facts.answer instanceof Answer.End) {
             return Step.END_JOB;
         }
-        boolean runsHere = facts.fate == LocalJobs.Fate.RUNS_HERE;
+        boolean runsHere = facts.fate == JobProcesses.Fate.RUNS_HERE;
         boolean isOverdue =
                 runsHere && !record.isPaused() && (facts.awaitsShutdown || facts.sinceRequeue.compareTo(GRACE) > 0);
         if (!(facts.answer instanceof Answer.Living(SlurmJob job))) {

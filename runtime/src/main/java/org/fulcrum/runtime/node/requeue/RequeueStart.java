@@ -9,8 +9,7 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.slurm.BatchProxy;
-import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
@@ -27,16 +26,16 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
      *
      * @param afterReservation frees the room that a placeholder holds
      */
-    void begin(SlurmJob slurmJob, BatchProxy proxy, Runnable afterReservation) {
+    void begin(SlurmJob slurmJob, SlurmAllocation proxy, Runnable afterReservation) {
         try {
             state.store(state.record());
             if (state.record().isPinned() && !reserveFirstTarget(slurmJob, afterReservation)) {
                 return;
             }
-            state.context().faults().reached(SlurmFaultPoint.SLURM_RESERVED);
+            state.context().reached(SlurmFaultPoint.SLURM_RESERVED);
             writeTicket(slurmJob);
-            state.interim().takeFrom(proxy);
-            state.context().faults().reached(SlurmFaultPoint.SLURM_DETACHED);
+            proxy.detach(state.job());
+            state.context().reached(SlurmFaultPoint.SLURM_DETACHED);
             if (proxy.hasRunningStep(state.job())) {
                 throw new IOException("the script has just started srun");
             }
@@ -44,7 +43,7 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
                 state.setResult(state.cancelled());
             } else if (state.ticket().state() == Ticket.State.MOVING) {
                 state.store(state.record().with(RequeueRecord.Stage.REQUEUING));
-                state.timers().restartWait();
+                state.restartWait();
                 allocation.requeue(slurmJob);
             } else {
                 storeAllParts(slurmJob);
@@ -68,9 +67,9 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
         }
         try {
             state.setResult(state.context()
-                    .jobs()
+                    .peers()
                     .askAll(
-                            state.context().jobs().nodesOf(slurmJob),
+                            state.context().peers().nodesOf(slurmJob),
                             new JobRequest.StoreParts(
                                     state.job().slurmId(), state.options().cause())));
         } catch (OperatorException e) {
@@ -102,16 +101,22 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
     /** If the node dies after this, Slurm requeues the job, and the next proxy finds the ticket. */
     private void writeTicket(SlurmJob slurmJob) throws IOException {
         Ticket ticket = state.ticket();
-        long left = Ticket.secondsUntil(slurmJob.times().endSeconds() * 1000, System.currentTimeMillis());
+        long left = Ticket.secondsUntil(
+                slurmJob.times().endSeconds() * 1000, state.context().clock().epochMillis());
         boolean needsTime =
                 ticket.state() != Ticket.State.MOVING && left != 0 && left < STORING_SECONDS && !slurmJob.isPreempted();
-        boolean isWritten = SlurmController.change(
-                state.job().slurmId(),
-                now -> now.isRunning()
-                        ? Stream.of(TicketSettings.comment(now, ticket), "Requeue=1", "EndTime=now+" + STORING_SECONDS)
-                                .limit(needsTime ? 3 : 2)
-                                .toList()
-                        : List.of());
+        boolean isWritten = state.context()
+                .slurm()
+                .change(
+                        state.job().slurmId(),
+                        now -> now.isRunning()
+                                ? Stream.of(
+                                                TicketSettings.comment(now, ticket),
+                                                "Requeue=1",
+                                                "EndTime=now+" + STORING_SECONDS)
+                                        .limit(needsTime ? 3 : 2)
+                                        .toList()
+                                : List.of());
         if (!isWritten) {
             throw new IOException("the job no longer runs");
         }

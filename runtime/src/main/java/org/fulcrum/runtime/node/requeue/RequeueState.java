@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -10,27 +11,23 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.slurm.InterimGroup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The shared state of the steps of one {@link Requeue}. Only the requeue's thread changes it, except in
- * {@link #cancel}.
- */
+/** The shared state of the steps of one {@link Requeue}. Only these steps change it, except in {@link #cancel}. */
 final class RequeueState {
     private static final Logger LOG = LoggerFactory.getLogger(RequeueState.class);
 
-    private final Requeue.Context context;
+    private final SlurmContext context;
     private final Job job;
     private final JobMoves.Options options;
     private final Consumer<Reason> warnings;
-    private final InterimGroup interim;
     private final Turn turn;
     private final TargetReservation reservation;
-    private final RequeueTimers timers = new RequeueTimers();
+    private final long startMillis;
     private final CompletableFuture<MoveResult> end = new CompletableFuture<>();
     private volatile RequeueRecord record;
     private MoveResult result = rolledBack("the handover was interrupted");
@@ -38,9 +35,11 @@ final class RequeueState {
     private volatile String waitsFor = "";
     private volatile Optional<String> cancelledBy = Optional.empty();
     private volatile boolean hasRequeued;
+    private long requeuedMillis;
+    private Optional<Long> releasedMillis = Optional.empty();
 
     RequeueState(
-            Requeue.Context context,
+            SlurmContext context,
             RequeueRecord record,
             JobMoves.Options options,
             Consumer<Reason> warnings,
@@ -50,16 +49,17 @@ final class RequeueState {
         this.options = options;
         this.warnings = warnings;
         job = record.job();
-        interim = new InterimGroup(job.uid(), job.slurmId());
-        turn = new Turn(job, isInherited);
-        reservation = new TargetReservation(context.self(), job);
+        startMillis = context.clock().millis();
+        requeuedMillis = startMillis;
+        turn = new Turn(context, job, isInherited);
+        reservation = new TargetReservation(context, job);
     }
 
     static MoveResult rolledBack(String cause) {
         return new MoveResult.RolledBack(Obstacle.SLURM.blocker(cause));
     }
 
-    Requeue.Context context() {
+    SlurmContext context() {
         return context;
     }
 
@@ -75,10 +75,6 @@ final class RequeueState {
         return warnings;
     }
 
-    InterimGroup interim() {
-        return interim;
-    }
-
     Turn turn() {
         return turn;
     }
@@ -87,8 +83,32 @@ final class RequeueState {
         return reservation;
     }
 
-    RequeueTimers timers() {
-        return timers;
+    long totalMillis() {
+        return context.clock().millis() - startMillis;
+    }
+
+    /** Begins the wait for an allocation again. */
+    void restartWait() {
+        requeuedMillis = context.clock().millis();
+    }
+
+    /** Returns the length of the wait for an allocation. */
+    Duration waited() {
+        return Duration.ofMillis(context.clock().millis() - requeuedMillis);
+    }
+
+    /** Records that Slurm may start the job from now on. */
+    void noteRelease() {
+        releasedMillis = Optional.of(context.clock().millis());
+    }
+
+    void forgetRelease() {
+        releasedMillis = Optional.empty();
+    }
+
+    /** Returns the time since {@link #noteRelease}; empty without a release. */
+    Optional<Duration> sinceRelease() {
+        return releasedMillis.map(since -> Duration.ofMillis(context.clock().millis() - since));
     }
 
     CompletableFuture<MoveResult> end() {
@@ -100,7 +120,7 @@ final class RequeueState {
     }
 
     void store(RequeueRecord next) throws IOException {
-        context.records().store(job.id(), next);
+        context.slurmPorts().records().store(job.id(), next);
         record = next;
     }
 
@@ -110,7 +130,7 @@ final class RequeueState {
     }
 
     Ticket ticket() {
-        return record.ticket(System.currentTimeMillis());
+        return record.ticket(context.clock().epochMillis());
     }
 
     /** Returns whether the present target is this node. */
@@ -118,13 +138,13 @@ final class RequeueState {
         return record.target().equals(context.self());
     }
 
-    LocalJobs.Fate fate() {
+    JobProcesses.Fate fate() {
         return context.jobs().fateOf(job);
     }
 
     /** Moves the job's processes to a node, or into storage. */
     MoveResult moveTo(String target) throws OperatorException {
-        return context.moves().move(job, target, options, warnings);
+        return context.ports().engine().move(job, target, options, warnings);
     }
 
     /** Returns the result that the handover has if it ends now. */

@@ -4,18 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
@@ -30,15 +25,18 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
+import org.fulcrum.runtime.lifecycle.ports.StoredImages;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Moves jobs of Slurm together with their allocation, and stores them. Thread-safe. */
-final class Requeues implements JobTransport {
+public final class Requeues implements JobTransport {
     private static final Logger LOG = LoggerFactory.getLogger(Requeues.class);
     private static final JobMoves.Options AFTER_RESTART =
             new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.OTHER);
@@ -47,56 +45,52 @@ final class Requeues implements JobTransport {
     private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(30);
 
     /** Max time for which an order waits for the further parts of a job. A node tries to resume a part equally long. */
-    private static final Duration PARTS_TIMEOUT = Duration.ofNanos(Arrivals.TIMEOUT_NANOS);
+    private static final Duration PARTS_TIMEOUT = Arrival.TIMEOUT;
 
-    private static final long PARTS_POLL_NANOS = 200_000_000;
+    private static final Duration PARTS_POLL = Duration.ofMillis(200);
 
-    private final Requeue.Context context;
+    private final SlurmContext context;
     private final ClusterFacts cluster;
     private final RoomQueue rooms;
-    private final Function<BatchProxy, TotalTime> totalTimes;
     private final FailedHandovers failures = new FailedHandovers();
-    private final Map<String, Requeue> open = new ConcurrentHashMap<>();
 
-    Requeues(
-            Requeue.Context context,
-            ClusterFacts cluster,
-            RoomQueue rooms,
-            Function<BatchProxy, TotalTime> totalTimes) {
-        this.context = context;
-        this.cluster = cluster;
-        this.rooms = rooms;
-        this.totalTimes = totalTimes;
+    /** Prepares the handovers of a node. */
+    public Requeues(JobPorts ports, SlurmPorts slurmPorts, StoredImages images) {
+        cluster = new ClusterFacts(ports.clock(), slurmPorts.slurm());
+        context = new SlurmContext(ports, slurmPorts, images, cluster);
+        rooms = new RoomQueue(context);
+    }
+
+    SlurmContext context() {
+        return context;
+    }
+
+    RoomQueue rooms() {
+        return rooms;
+    }
+
+    /** Returns what moves a job: a handover for a Slurm job, and the engine for all others. */
+    public JobTransport transportOf(Job job) {
+        return job.isOfSlurm() ? this : context.ports().engine();
     }
 
     /** Continues the handovers of the previous runtime. */
     void start() {
         try {
-            for (RequeueRecord record : context.records().readAll()) {
-                Requeue requeue = new Requeue(context, record, AFTER_RESTART, _ -> {}, true);
-                open.put(requeue.job().id(), requeue);
-                startThread(requeue, _ -> {});
+            for (RequeueRecord record : context.slurmPorts().records().readAll()) {
+                context.controller()
+                        .submit(
+                                record.job().id(),
+                                JobOperation.HANDOVER,
+                                new Requeue(context, record, AFTER_RESTART, _ -> {}, Optional.empty()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot continue the handovers of Slurm jobs: " + e.getMessage(), e);
         }
     }
 
-    private void startThread(Requeue requeue, Consumer<Requeue> first) {
-        Thread.ofPlatform().daemon().name("requeue " + requeue.job().id()).start(() -> {
-            first.accept(requeue);
-            requeue.run();
-            open.remove(requeue.job().id(), requeue);
-        });
-    }
-
-    /** Returns the handovers that have not ended. */
-    Collection<Requeue> all() {
-        return open.values();
-    }
-
     Optional<Requeue> of(String jobId) {
-        return Optional.ofNullable(open.get(jobId));
+        return Requeue.in(context.controller().status(jobId));
     }
 
     private static Duration maxAge(MoveCause cause) {
@@ -104,10 +98,10 @@ final class Requeues implements JobTransport {
     }
 
     private RequeueCheck check(Job job, Duration maxAge) throws OperatorException, IOException {
-        if (open.containsKey(job.id())) {
+        if (of(job.id()).isPresent()) {
             throw moving(job);
         }
-        return RequeueCheck.of(context.self(), job, context.jobs(), cluster, maxAge);
+        return RequeueCheck.of(context, job, maxAge);
     }
 
     /** Does the checks for one destination, or for any other node. */
@@ -122,17 +116,17 @@ final class Requeues implements JobTransport {
         }
         if (isToStorage) {
             if (check.node().awaitsShutdown()
-                    && context.jobs().areLeaving()
-                    && !context.jobs().runningJobs().stream().allMatch(Job::isOfSlurm)) {
+                    && context.areLeaving()
+                    && !context.jobs().running().stream().allMatch(Job::isOfSlurm)) {
                 throw new OperatorException(
                         "not-now", "Slurm shuts the node down after its last job, so the other jobs must leave first");
             }
             return check;
         }
-        check.requireMovable(context.jobs().canStore());
+        check.requireMovable(context.canStore());
         if (node.isPresent()
                 && !hasPlaceholderOn(job, node.get())
-                && !check.nodesWithRoom(cluster.nodes().get(maxAge(cause)), cause == MoveCause.DRAIN)
+                && !check.nodesWithRoom(context, cluster.nodes().get(maxAge(cause)), cause == MoveCause.DRAIN)
                         .contains(SlurmController.slurmName(node.get()))) {
             throw check.noRoom(node.get());
         }
@@ -156,8 +150,8 @@ final class Requeues implements JobTransport {
         }
         try {
             RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
-            Set<String> names = check.nodesWithRoom(
-                    cluster.nodes().get(ClusterFacts.SHARED_AGE), context.jobs().areLeaving());
+            Set<String> names =
+                    check.nodesWithRoom(context, cluster.nodes().get(ClusterFacts.SHARED_AGE), context.areLeaving());
             if (names.isEmpty()) {
                 throw check.noRoom("another node now");
             }
@@ -172,7 +166,7 @@ final class Requeues implements JobTransport {
     public Verdict explain(Job job, Optional<String> node, JobMoves.Options options) {
         try {
             if (node.isEmpty() && options.cause() != MoveCause.ORDER) {
-                BatchProxy unusedProxy = RequeueCheck.localChecks(context.self(), job, context.jobs());
+                SlurmAllocation unusedProxy = RequeueCheck.localChecks(context, job);
                 return context.moves().explain(job, node, options);
             }
             return examine(check(job, node, options.cause()), node, options);
@@ -211,7 +205,7 @@ final class Requeues implements JobTransport {
         }
         Optional<String> placeholder = rooms.idOf(job).filter(_ -> hasPlaceholderOn(job, node));
         MoveResult result = job.position() != 0
-                ? context.jobs()
+                ? context.peers()
                         .askLeader(new JobRequest.HandOver(
                                 Job.wholeId(job.id()), node, placeholder.orElse(""), options.cause()))
                 : handOver(
@@ -234,21 +228,25 @@ final class Requeues implements JobTransport {
 
     /** The handover ends with the first part, but the job pauses until the other parts have resumed too. */
     private MoveResult awaitFurtherParts(Job job, MoveResult.Moved moved, Consumer<Reason> warnings) {
-        long startNanos = System.nanoTime();
+        long startNanos = context.clock().nanos();
         try {
-            while (context.jobs().storedJobs().stream()
-                    .anyMatch(part -> Job.wholeId(part.id()).equals(Job.wholeId(job.id())))) {
-                if (System.nanoTime() - startNanos > PARTS_TIMEOUT.toNanos()) {
+            int position = 0;
+            while (position < job.parts().size()) {
+                if (context.images().entries(job.idOfPart(position)).stream()
+                        .noneMatch(entry -> entry.isJob() && entry.label().isPresent())) {
+                    position++;
+                } else if (context.clock().nanos() - startNanos > PARTS_TIMEOUT.toNanos()) {
                     warnings.accept(Obstacle.SLURM.warning("a part of the job is still stored after "
                             + PARTS_TIMEOUT.toSeconds() + " s; see `fulcrum jobs`"));
                     break;
+                } else {
+                    context.clock().sleep(PARTS_POLL);
                 }
-                LockSupport.parkNanos(PARTS_POLL_NANOS);
             }
         } catch (OperatorException e) {
             warnings.accept(Obstacle.SLURM.warning("cannot check that all parts have resumed: " + e.getMessage()));
         }
-        double millis = (System.nanoTime() - startNanos) / 1e6;
+        double millis = (context.clock().nanos() - startNanos) / 1e6;
         MoveCost cost = moved.cost();
         return new MoveResult.Moved(new MoveCost(
                         cost.from(),
@@ -290,20 +288,22 @@ final class Requeues implements JobTransport {
             Consumer<Reason> warnings,
             Runnable freeRoom)
             throws OperatorException {
-        long now = System.currentTimeMillis();
+        long now = context.clock().epochMillis();
         RequeueRecord record = check.firstRecord(
                 target, ticket(check, target.equals(Job.STORAGE), options.cause(), now), hasPlaceholder, now);
-        Requeue requeue = new Requeue(context, record, options, warnings, false);
-        if (open.putIfAbsent(check.job().id(), requeue) != null) {
-            return new MoveResult.Refused(List.of(blocker(moving(check.job()))));
-        }
-        startThread(
-                requeue,
-                started -> started.begin(check.slurmJob(), check.proxy(), () -> {
-                    cluster.nodes().forget();
-                    freeRoom.run();
-                }));
-        return await(requeue);
+        Runnable afterReservation = () -> {
+            cluster.nodes().forget();
+            freeRoom.run();
+        };
+        Requeue requeue = new Requeue(
+                context,
+                record,
+                options,
+                warnings,
+                Optional.of(new Requeue.Beginning(check.slurmJob(), check.proxy(), afterReservation)));
+        return context.controller().submit(check.job().id(), JobOperation.HANDOVER, requeue)
+                ? await(requeue)
+                : new MoveResult.Refused(List.of(blocker(moving(check.job()))));
     }
 
     private static OperatorException moving(Job job) {
@@ -340,7 +340,7 @@ final class Requeues implements JobTransport {
         return cause == MoveCause.OVERDUE
                 ? ticket.withTime(
                                 ticket.leftSeconds(),
-                                totalTimes.apply(check.proxy()).moreSeconds(ticket))
+                                context.totalTimeOf(check.proxy()).moreSeconds(ticket))
                         .with(Ticket.Flag.ROUND)
                 : ticket;
     }
@@ -348,7 +348,6 @@ final class Requeues implements JobTransport {
     private MoveResult await(Requeue requeue) throws OperatorException {
         try {
             MoveResult result = requeue.end().join();
-            open.remove(requeue.job().id(), requeue);
             if (result instanceof MoveResult.RolledBack(Reason cause) && requeue.hasRequeued()) {
                 failures.add(requeue.job().id(), cause.text());
             }

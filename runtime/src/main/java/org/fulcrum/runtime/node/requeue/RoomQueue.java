@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.job.JobWait;
@@ -37,53 +38,67 @@ final class RoomQueue {
 
     private record Exclusion(String jobId, String node) {}
 
-    private final String self;
-    private final LocalJobs jobs;
+    private final SlurmContext context;
+    private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, Place> byJob = new ConcurrentHashMap<>();
     private final Map<Exclusion, Long> excludedNanos = new ConcurrentHashMap<>();
 
     /** True while Slurm may have placeholders of this node that this object does not know. */
-    private boolean mayHaveStrays;
+    private volatile boolean mayHaveStrays;
 
-    RoomQueue(String self, LocalJobs jobs) {
-        this.self = self;
-        this.jobs = jobs;
+    RoomQueue(SlurmContext context) {
+        this.context = context;
     }
 
     private String name() {
-        return "fulcrum-room-" + SlurmController.slurmName(self);
+        return "fulcrum-room-" + SlurmController.slurmName(context.self());
     }
 
     /** Lets the next update remove the placeholders of an earlier runtime. */
-    synchronized void takeOver() {
+    void takeOver() {
         mayHaveStrays = true;
     }
 
     /** Submits a placeholder, unless the job has one. */
-    synchronized void add(Job job, SlurmJob slurmJob) throws IOException {
-        if (byJob.containsKey(job.id())) {
-            return;
-        }
-        long now = System.nanoTime();
-        excludedNanos.values().removeIf(since -> now - since > EXCLUSION_NANOS);
-        Set<String> excluded = Stream.concat(
-                        Stream.concat(Stream.of(self), slurmJob.nodes().stream()),
-                        excludedNanos.keySet().stream()
-                                .filter(pair -> pair.jobId.equals(job.id()))
-                                .map(Exclusion::node))
-                .collect(Collectors.toSet());
-        long minutes =
-                Math.ceilDiv(Ticket.secondsUntil(slurmJob.times().endSeconds() * 1000, System.currentTimeMillis()), 60);
-        Placeholder placeholder = new Placeholder(name(), slurmJob, minutes, excluded);
-        mayHaveStrays = true;
-        String id;
+    void add(Job job, SlurmJob slurmJob) throws IOException {
+        lock.lock();
         try {
-            id = placeholder.submitAsRoot();
-        } catch (SlurmException refused) { // the partition may be closed to root's account
-            id = placeholder.submitAsOwner(false);
+            if (byJob.containsKey(job.id())) {
+                return;
+            }
+            long now = context.clock().nanos();
+            excludedNanos.values().removeIf(since -> now - since > EXCLUSION_NANOS);
+            Set<String> excluded = Stream.concat(
+                            Stream.concat(Stream.of(context.self()), slurmJob.nodes().stream()),
+                            excludedNanos.keySet().stream()
+                                    .filter(pair -> pair.jobId.equals(job.id()))
+                                    .map(Exclusion::node))
+                    .collect(Collectors.toSet());
+            long minutes = Math.ceilDiv(
+                    Ticket.secondsUntil(
+                            slurmJob.times().endSeconds() * 1000,
+                            context.clock().epochMillis()),
+                    60);
+            Placeholder placeholder = new Placeholder(context.slurm(), name(), slurmJob, minutes, excluded);
+            mayHaveStrays = true;
+            String id;
+            try {
+                id = placeholder.submitAsRoot();
+            } catch (SlurmException refused) { // the partition may be closed to root's account
+                id = placeholder.submitAsOwner(false);
+            }
+            byJob.put(
+                    job.id(),
+                    new Place(
+                            id,
+                            "Priority",
+                            "",
+                            Instant.ofEpochMilli(context.clock().epochMillis()),
+                            now));
+            LOG.info(LogEvent.SLURM_HANDOVER, "job {} waits for room, with the placeholder {}", job.label(), id);
+        } finally {
+            lock.unlock();
         }
-        byJob.put(job.id(), new Place(id, "Priority", "", Instant.now(), now));
-        LOG.info(LogEvent.SLURM_HANDOVER, "job {} waits for room, with the placeholder {}", job.label(), id);
     }
 
     /** Returns the wait of a job whose placeholder has not started. */
@@ -108,8 +123,9 @@ final class RoomQueue {
      */
     void giveUp(Job job, Duration minAge) {
         Place place = byJob.get(job.id());
-        if (place != null && !place.node.isEmpty() && System.nanoTime() - place.sinceNanos >= minAge.toNanos()) {
-            excludedNanos.put(new Exclusion(job.id(), place.node), System.nanoTime());
+        if (place != null && !place.node.isEmpty() && context.clock().nanos() - place.sinceNanos >= minAge.toNanos()) {
+            excludedNanos.put(
+                    new Exclusion(job.id(), place.node), context.clock().nanos());
             remove(job);
         }
     }
@@ -120,47 +136,65 @@ final class RoomQueue {
     }
 
     /** Cancels the placeholder of a job. After a failure, the next update does that. */
-    synchronized void remove(Job job) {
-        Optional.ofNullable(byJob.remove(job.id())).map(Place::slurmId).ifPresent(this::cancel);
+    void remove(Job job) {
+        lock.lock();
+        try {
+            Optional.ofNullable(byJob.remove(job.id())).map(Place::slurmId).ifPresent(this::cancel);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Cancels a placeholder of any node, unless the id is empty. */
-    synchronized void cancel(String slurmId) {
+    void cancel(String slurmId) {
+        lock.lock();
         try {
-            if (!slurmId.isEmpty()) {
-                SlurmController.cancel(slurmId);
+            try {
+                if (!slurmId.isEmpty()) {
+                    context.slurm().cancel(slurmId);
+                }
+            } catch (IOException e) {
+                mayHaveStrays = true;
             }
-        } catch (IOException e) {
-            mayHaveStrays = true;
+        } finally {
+            lock.unlock();
         }
     }
 
     /** Reads the states of all placeholders with one question, and cancels those that no job needs. */
-    synchronized void update() throws IOException {
-        if (byJob.isEmpty() && !mayHaveStrays) {
-            return;
+    void update() throws IOException {
+        lock.lock();
+        try {
+            if (byJob.isEmpty() && !mayHaveStrays) {
+                return;
+            }
+            mayHaveStrays = true;
+            List<Job> running = context.jobs().running();
+            byJob.keySet()
+                    .retainAll(
+                            context.areLeaving()
+                                    ? running.stream().map(Job::id).collect(Collectors.toSet())
+                                    : Set.of());
+            Map<String, SlurmJob> found = context.slurm().jobs("--states=PENDING,RUNNING", "--name=" + name()).stream()
+                    .collect(Collectors.toMap(SlurmJob::id, job -> job, (first, _) -> first));
+            byJob.values().removeIf(place -> !found.containsKey(place.slurmId));
+            byJob.replaceAll((_, place) -> {
+                SlurmJob job = Objects.requireNonNull(found.remove(place.slurmId));
+                return job.isRunning() && !place.node.isEmpty()
+                        ? place
+                        : new Place(
+                                place.slurmId,
+                                job.waitsFor(),
+                                job.isRunning() ? job.nodeList() : "",
+                                place.submitted,
+                                context.clock().nanos());
+            });
+            if (!found.isEmpty()) {
+                context.slurm().cancel(found.keySet().toArray(String[]::new));
+            }
+            mayHaveStrays = false;
+        } finally {
+            lock.unlock();
         }
-        mayHaveStrays = true;
-        List<Job> running = jobs.runningJobs();
-        byJob.keySet()
-                .retainAll(jobs.areLeaving() ? running.stream().map(Job::id).collect(Collectors.toSet()) : Set.of());
-        Map<String, SlurmJob> found = SlurmController.jobs("--states=PENDING,RUNNING", "--name=" + name()).stream()
-                .collect(Collectors.toMap(SlurmJob::id, job -> job, (first, _) -> first));
-        byJob.values().removeIf(place -> !found.containsKey(place.slurmId));
-        byJob.replaceAll((_, place) -> {
-            SlurmJob job = Objects.requireNonNull(found.remove(place.slurmId));
-            return job.isRunning() && !place.node.isEmpty()
-                    ? place
-                    : new Place(
-                            place.slurmId,
-                            job.waitsFor(),
-                            job.isRunning() ? job.nodeList() : "",
-                            place.submitted,
-                            System.nanoTime());
-        });
-        if (!found.isEmpty()) {
-            SlurmController.cancel(found.keySet().toArray(String[]::new));
-        }
-        mayHaveStrays = false;
     }
 }

@@ -2,13 +2,13 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
@@ -19,123 +19,93 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.ports.Evictions;
+import org.fulcrum.runtime.lifecycle.rules.SlurmRule;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.steps.FaultPoints;
-import org.fulcrum.runtime.node.config.NodeConfig;
-import org.fulcrum.runtime.node.slurm.SlurmWatch;
+import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
-import org.fulcrum.runtime.slurm.BatchProxy;
-import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
-import org.fulcrum.runtime.slurm.SlurmRules;
 import org.fulcrum.runtime.slurm.SlurmSettings;
-import org.fulcrum.runtime.slurm.StatusLinks;
-import org.fulcrum.runtime.slurm.StepHistory;
-import org.fulcrum.runtime.wire.RecordFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the parts that give jobs of Slurm new allocations. Without Slurm, they do nothing. Thread-safe. */
-public final class SlurmJobs implements AutoCloseable {
+public final class SlurmJobs {
     private static final Logger LOG = LoggerFactory.getLogger(SlurmJobs.class);
-    private static final int RECORD_VERSION = 1;
-    private static final long POLL_NANOS = 1_000_000_000;
+    private static final Duration POLL = Duration.ofSeconds(1);
 
-    private final Requeue.Context context;
-    private final Supplier<SlurmRules> rules;
+    private final SlurmContext context;
     private final NetworkStarts networks;
-    private final ClusterFacts cluster = new ClusterFacts();
     private final RoomQueue rooms;
     private final Requeues requeues;
     private final Arrivals arrivals;
     private final Tenants tenants;
     private final StoredSlurmJobs stored;
-    private final SlurmNeeds needs;
     private final AwaitedJobs awaited;
     private final ProtectedEnds ends;
     private final SlurmProtection protection;
     private final Preemptions preemptions;
     private final TimeRenewals renewals = new TimeRenewals();
-    private final StatusLinks statusLinks;
-    private volatile boolean closed;
+    private final TimeChecks times;
 
     /** Creates the parts. */
-    public SlurmJobs(
-            String self,
-            JobMoves moves,
-            LocalJobs jobs,
-            SlurmWatch watch,
-            NodeConfig config,
-            Supplier<SlurmRules> rules) {
-        context = new Requeue.Context(
-                self,
-                moves,
-                jobs,
-                watch,
-                new RecordFiles<>(
-                        config.stateDirectory().resolve("slurm"), ".requeue", RequeueRecord.class, RECORD_VERSION),
-                new FaultPoints(config.runDirectory()));
-        this.rules = rules;
-        networks = new NetworkStarts(context, cluster);
-        rooms = new RoomQueue(self, jobs);
-        requeues = new Requeues(context, cluster, rooms, this::totalTimeOf);
+    public SlurmJobs(Requeues requeues, Evictions evictions) {
+        this.requeues = requeues;
+        context = requeues.context();
+        rooms = requeues.rooms();
+        networks = new NetworkStarts(context);
         arrivals = new Arrivals(context);
-        tenants = new Tenants(context, id -> requeues.of(id).isPresent() || arrivals.isArriving(id), this::totalTimeOf);
-        stored = new StoredSlurmJobs(jobs);
-        needs = new SlurmNeeds(requeues, watch);
-        awaited = new AwaitedJobs(jobs);
-        ends = new ProtectedEnds(
-                context, id -> requeues.of(id).filter(Requeue::mayHaveRequeued).isPresent());
-        protection = new SlurmProtection(context, cluster, ends);
-        preemptions = new Preemptions(context, ends, id -> requeues.of(id).isPresent());
-        statusLinks = new StatusLinks(config.stateDirectory().resolve("slurm-status"));
-    }
-
-    private TotalTime totalTimeOf(BatchProxy proxy) {
-        return TotalTime.of(
-                proxy.variable(TotalTime.VARIABLE),
-                rules.get().maxTotalTime(),
-                context.jobs().canStore());
+        tenants = new Tenants(context);
+        times = new TimeChecks(context, evictions);
+        stored = new StoredSlurmJobs(context);
+        awaited = new AwaitedJobs(context);
+        ends = new ProtectedEnds(context);
+        protection = new SlurmProtection(context, ends);
+        preemptions = new Preemptions(context, ends, evictions);
     }
 
     /** Continues the work of the previous runtime. */
     public void start() {
         requeues.start();
-        if (SlurmController.isInstalled()) {
-            if (context.jobs().areLeaving()) {
+        context.controller().addRule(SlurmRule.END, ends::decide);
+        if (context.local().isInstalled()) {
+            if (context.areLeaving()) {
                 rooms.takeOver();
             }
-            Thread.ofPlatform().daemon().name("slurm jobs").start(this::run);
+            context.controller().addRule(SlurmRule.QUEUE, stored::tend);
+            context.controller().addRule(SlurmRule.TIME, times::check);
+            context.ports().observations().start(Observations.Kind.SLURM, this::observe);
         }
     }
 
-    private void run() {
-        while (!closed) {
-            try {
-                renewTimes();
-                preemptions.find();
-                tenants.update();
-                rooms.update();
-            } catch (IOException | RuntimeException e) {
-                LOG.debug("cannot check the Slurm jobs", e);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
+    private Optional<Duration> observe() {
+        try {
+            renewTimes();
+            preemptions.find();
+            tenants.update();
+            rooms.update();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot check the Slurm jobs", e);
         }
+        return Optional.of(POLL);
     }
 
     private void renewTimes() {
-        List<Activity> transfers = context.jobs().transfers();
+        List<Activity> transfers = context.slurmPorts().activities().get().stream()
+                .filter(move -> move.result().isEmpty()
+                        && (move.from().equals(Job.STORAGE) || move.to().equals(Job.STORAGE)))
+                .toList();
         Map<String, String> slurmIds = new HashMap<>(arrivals.loading());
-        context.jobs().runningJobs().stream()
+        context.jobs().running().stream()
                 .filter(job -> job.isOfSlurm()
                         && transfers.stream().anyMatch(move -> move.job().equals(Optional.of(job.id()))))
                 .forEach(job -> slurmIds.put(job.id(), job.slurmId()));
-        renewals.update(slurmIds, transfers, System.currentTimeMillis());
+        renewals.update(context, slurmIds, transfers, context.clock().epochMillis());
     }
 
     /** Returns the part of Slurm in one move of a job. */
@@ -159,7 +129,7 @@ public final class SlurmJobs implements AutoCloseable {
 
     /** Returns what moves a job: the handover for a job of Slurm, and the engine for all others. */
     public JobTransport transportOf(Job job) {
-        return job.isOfSlurm() ? requeues : context.moves();
+        return requeues.transportOf(job);
     }
 
     /** Returns the stored jobs. */
@@ -172,16 +142,6 @@ public final class SlurmJobs implements AutoCloseable {
         return protection;
     }
 
-    /** Returns what decides about the ends of protected jobs. */
-    public ProtectedEnds ends() {
-        return ends;
-    }
-
-    /** Returns what finds the needs of a drain. */
-    public SlurmNeeds needs() {
-        return needs;
-    }
-
     /** Lets a drain try the jobs again whose handovers have failed. */
     public void forgetFailures() {
         requeues.forgetFailures();
@@ -190,7 +150,8 @@ public final class SlurmJobs implements AutoCloseable {
     /** Returns whether Slurm has given a job an allocation on this node, whose proxy waits for the job. */
     public boolean isAwaited(Job job) {
         return job.isOfSlurm()
-                && BatchProxy.find(context.self(), job)
+                && context.local()
+                        .allocationOf(job)
                         .filter(proxy -> proxy.awaits(job.id()))
                         .isPresent();
     }
@@ -212,24 +173,24 @@ public final class SlurmJobs implements AutoCloseable {
 
     /** Answers the proxy with this pid. {@code planned} returns a new job for that proxy. */
     public Start answerProxy(int pid, int uid, Supplier<Job> planned) throws OperatorException {
-        BatchProxy proxy = proxyOf(pid);
+        SlurmAllocation proxy = proxyOf(pid);
         try {
             Optional<AwaitedJobs.Awaited> job =
-                    proxy.followsRequeue() ? awaited.afterRequeue(proxy.job().id(), uid) : Optional.empty();
+                    proxy.followsRequeue() ? awaited.afterRequeue(proxy.slurmId(), uid) : Optional.empty();
             if (job.isEmpty() && !proxy.variable(Adoptions.VARIABLE).isEmpty()) {
                 return adopt(proxy, uid);
             }
             return job.map(found ->
                             new Start(Optional.of(found.id()), found.restarts(), Optional.empty(), Optional.empty()))
-                    .orElseGet(() -> firstStart(proxy, planned));
+                    .orElseGet(() -> firstStart(pid, proxy, planned));
         } catch (IOException e) {
             throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
         }
     }
 
-    private Start adopt(BatchProxy proxy, int uid) throws IOException, OperatorException {
+    private Start adopt(SlurmAllocation proxy, int uid) throws IOException, OperatorException {
         String id = proxy.variable(Adoptions.VARIABLE);
-        Optional<String> refusal = new Adoptions(context).adopt(id, proxy.job().id(), uid);
+        Optional<String> refusal = new Adoptions(context).adopt(id, proxy.slurmId(), uid);
         return new Start(
                 Optional.of(id).filter(_ -> refusal.isEmpty()),
                 false,
@@ -243,20 +204,21 @@ public final class SlurmJobs implements AutoCloseable {
 
     /** Returns the jobs of a user that run in the allocation of a process. */
     private Stream<Job> jobsBeside(int pid, int uid) throws OperatorException {
-        String slurmId = proxyOf(pid).job().id();
-        return context.jobs().runningJobs().stream().filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid);
+        String slurmId = proxyOf(pid).slurmId();
+        return context.jobs().running().stream().filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid);
     }
 
-    private static BatchProxy proxyOf(int pid) throws OperatorException {
-        return BatchProxy.of(pid)
-                .filter(_ -> SlurmController.isInstalled())
+    private SlurmAllocation proxyOf(int pid) throws OperatorException {
+        return context.local()
+                .allocationOf(pid)
+                .filter(_ -> context.local().isInstalled())
                 .orElseThrow(() -> new OperatorException(
                         Obstacle.SLURM.code(), "this node does not see the caller's job in Slurm"));
     }
 
     /** Returns the job for which a proxy must wait, although its script was killed. */
     public Optional<String> answerKill(int pid, int uid) throws OperatorException {
-        return awaited.afterKill(proxyOf(pid).job().id(), uid).map(AwaitedJobs.Awaited::id);
+        return awaited.afterKill(proxyOf(pid).slurmId(), uid).map(AwaitedJobs.Awaited::id);
     }
 
     /**
@@ -285,14 +247,15 @@ public final class SlurmJobs implements AutoCloseable {
 
     /** Returns why the job of a proxy that starts may not get its total time. Asks the controller. */
     public Optional<String> checkTotalTime(int pid, int uid) throws OperatorException {
-        BatchProxy proxy = proxyOf(pid);
+        SlurmAllocation proxy = proxyOf(pid);
         int parts =
                 jobsBeside(pid, uid).mapToInt(job -> job.parts().size()).max().orElse(0);
         try {
-            SlurmSettings settings = cluster.settings().get(ClusterFacts.SHARED_AGE);
-            return SlurmController.job(proxy.job().id())
-                    .filter(_ -> !totalTimeOf(proxy).time().isZero())
-                    .flatMap(job -> RequeueCheck.obstacleAtStart(context.self(), job, proxy, parts, settings))
+            SlurmSettings settings = context.cluster().settings().get(ClusterFacts.SHARED_AGE);
+            return context.slurm()
+                    .job(proxy.slurmId())
+                    .filter(_ -> !context.totalTimeOf(proxy).time().isZero())
+                    .flatMap(job -> RequeueCheck.obstacleAtStart(context, job, proxy, parts, settings))
                     .map(cause -> "despite " + TotalTime.VARIABLE + ", the job may end at its time limit, because it "
                             + cause);
         } catch (IOException e) {
@@ -306,7 +269,7 @@ public final class SlurmJobs implements AutoCloseable {
                 .flatMap(job -> context.moves().statusFile(job).stream())
                 .findFirst();
         try {
-            return file.isEmpty() ? file : Optional.of(statusLinks.publish(file.get()));
+            return file.isEmpty() ? file : Optional.of(context.local().publishStatus(file.get()));
         } catch (IOException e) {
             LOG.warn(
                     LogEvent.FILE_ERROR,
@@ -316,28 +279,49 @@ public final class SlurmJobs implements AutoCloseable {
         }
     }
 
-    private Start firstStart(BatchProxy proxy, Supplier<Job> planned) {
-        new StepHistory(proxy.job()).begin();
-        Optional<BatchProxy> asking = Optional.of(proxy).filter(_ -> NetworkStarts.isWanted(proxy, rules.get()));
+    private Start firstStart(int pid, SlurmAllocation proxy, Supplier<Job> planned) {
+        context.local().recordSteps(pid);
+        Optional<SlurmAllocation> asking = Optional.of(proxy)
+                .filter(_ -> NetworkStarts.isWanted(
+                        proxy, context.slurmPorts().rules().get()));
         Optional<String> obstacle = asking.flatMap(NetworkStarts::obstacle).map(NetworkStarts.WITHOUT::concat);
         return new Start(
                 Optional.empty(),
                 false,
-                asking.filter(_ -> obstacle.isEmpty()).map(_ -> networks.plan(proxy, planned.get())),
+                asking.filter(_ -> obstacle.isEmpty()).map(_ -> networks.plan(pid, planned.get())),
                 Stream.of(
                                 SlurmProtection.warnings(proxy).stream(),
                                 obstacle.stream(),
                                 NetworkStarts.warning(proxy).stream(),
-                                totalTimeOf(proxy).warning().stream())
+                                context.totalTimeOf(proxy).warning().stream())
                         .flatMap(lines -> lines)
                         .reduce((first, second) -> first + "; " + second));
     }
 
     /** Resumes a stored job if the process with this pid is in the job's new allocation. Does not wait. */
     public void noteProxy(int pid, String jobId, String slurmId) {
-        if (JobGroups.of(pid).filter(groups -> groups.id().equals(slurmId)).isPresent()) {
+        if (context.local()
+                .allocationOf(pid)
+                .filter(allocation -> allocation.slurmId().equals(slurmId))
+                .isPresent()) {
             arrivals.note(jobId, slurmId);
         }
+    }
+
+    /**
+     * Returns whether a process is the holder of a further part that does not run here, and resumes that part if it is
+     * stored. Asks no other node, because each holder asks twice per second.
+     */
+    public boolean isWaitingHolder(int pid, String partId) throws OperatorException {
+        Optional<SlurmAllocation> allocation = Optional.of(pid)
+                .filter(_ -> !partId.equals(Job.wholeId(partId))
+                        && context.controller().status(partId).running().isEmpty())
+                .flatMap(context.local()::allocationOf)
+                .filter(found -> found.awaits(partId));
+        if (allocation.isPresent()) {
+            arrivals.noteIfStored(partId, allocation.get().slurmId());
+        }
+        return allocation.isPresent();
     }
 
     /** Cancels the handover of a job while it waits for Slurm. Returns its target. */
@@ -350,8 +334,7 @@ public final class SlurmJobs implements AutoCloseable {
         }
         Requeue requeue = requeues.of(job.id())
                 .filter(_ -> context.moves().beforeFreeze(job, () -> true).isEmpty()
-                        && context.moves().openMoves().stream()
-                                .noneMatch(move -> move.job().id().equals(job.id())))
+                        && context.controller().status(job.id()).copy().isEmpty())
                 .orElseThrow(() -> new OperatorException("not-moving", "no move is in progress"));
         if (requeue.cause() != MoveCause.ORDER && !caller.role().includes(Role.OPERATOR)) {
             throw new OperatorException(
@@ -360,8 +343,9 @@ public final class SlurmJobs implements AutoCloseable {
         return requeue.cancel(caller.toString());
     }
 
-    /** Stores a job of this node that Slurm preempts. Ends a protected job that has lost its allocation already. */
-    public void preempt(String slurmId) {
+    /** Follows a hint that a job has changed in Slurm: it may be preempted or requeued, or its parts may resume. */
+    public void check(String slurmId) {
+        arrivals.wake(slurmId);
         preemptions.check(slurmId);
     }
 
@@ -372,7 +356,7 @@ public final class SlurmJobs implements AutoCloseable {
     public static String idOf(String name) throws OperatorException {
         try {
             return name.matches("\\d{1,10}_\\d{1,10}") && SlurmController.isInstalled()
-                    ? SlurmController.job(name).map(SlurmJob::id).orElse(name)
+                    ? SlurmController.INSTALLED.job(name).map(SlurmJob::id).orElse(name)
                     : name;
         } catch (IOException e) {
             throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
@@ -384,7 +368,7 @@ public final class SlurmJobs implements AutoCloseable {
         try {
             Set<String> ended = new HashSet<>(SlurmController.isInstalled() ? slurmIds : Set.of());
             if (!ended.isEmpty()) {
-                SlurmController.jobs().forEach(job -> ended.remove(job.id()));
+                SlurmController.INSTALLED.jobs().forEach(job -> ended.remove(job.id()));
             }
             return ended;
         } catch (IOException silent) {
@@ -392,15 +376,9 @@ public final class SlurmJobs implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
-        closed = true;
-        requeues.all().forEach(Requeue::stop);
-    }
-
     /** Leads the handover that the home of a further part asks for. */
     public MoveResult handOver(JobRequest.HandOver request, String leavingNode) throws OperatorException {
-        Job first = context.jobs().runningJobs().stream()
+        Job first = context.jobs().running().stream()
                 .filter(job -> job.id().equals(request.job()) && job.isOfSlurm())
                 .findFirst()
                 .orElseThrow(() -> new OperatorException(

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,6 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.JobController;
+import org.fulcrum.runtime.lifecycle.JobStatus;
 import org.fulcrum.runtime.node.slurm.SlurmWatch;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
@@ -19,23 +20,21 @@ import org.fulcrum.runtime.slurm.SlurmNode;
  * controller. Thread-safe.
  */
 public final class SlurmNeeds {
-    private final Requeues requeues;
+    private final JobController controller;
     private final SlurmWatch watch;
 
-    SlurmNeeds(Requeues requeues, SlurmWatch watch) {
-        this.requeues = requeues;
+    /** Uses the handovers that a controller knows. */
+    public SlurmNeeds(JobController controller, SlurmWatch watch) {
+        this.controller = controller;
         this.watch = watch;
     }
 
-    /** Returns one need per open handover. */
-    public List<NodeNeed> ofHandovers() {
-        return requeues.all().stream()
+    /** Returns the need of a job with an open handover. */
+    public static Optional<NodeNeed> ofHandover(JobStatus status) {
+        return Requeue.in(status)
                 .map(requeue -> requeue.describeWait()
-                        .map(wait ->
-                                new NodeNeed(NodeNeed.Kind.JOB, requeue.job().id(), wait.text(), !requeue.isStuck()))
-                        .orElse(NodeNeed.moving(requeue.job().id())))
-                .sorted(Comparator.comparing(NodeNeed::subject))
-                .toList();
+                        .map(wait -> new NodeNeed(NodeNeed.Kind.JOB, status.id(), wait.text(), !requeue.isStuck()))
+                        .orElse(NodeNeed.moving(status.id())));
     }
 
     /** Returns what Slurm still has on this node, besides the given jobs of Fulcrum. */
@@ -48,7 +47,11 @@ public final class SlurmNeeds {
                             "Slurm runs a job here, but Fulcrum cannot ask Slurm; see `fulcrum doctor`"))
                     : List.of();
         }
-        Set<String> ids = Stream.concat(known.stream(), requeues.all().stream().map(Requeue::job))
+        Set<String> ids = Stream.concat(
+                        known.stream(),
+                        controller.snapshot().stream()
+                                .flatMap(status -> Requeue.in(status).stream())
+                                .map(Requeue::job))
                 .map(Job::slurmId)
                 .collect(Collectors.toSet());
         List<NodeNeed> needs = new ArrayList<>();
@@ -84,7 +87,8 @@ public final class SlurmNeeds {
         Optional<SlurmNode> node = watch.node();
         return node.isEmpty()
                 ? List.of()
-                : SlurmController.jobs(
+                : SlurmController.INSTALLED
+                        .jobs(
                                 "--states=RUNNING,SUSPENDED",
                                 "--nodelist=" + node.get().name())
                         .stream()

@@ -26,6 +26,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.node.allocation.SlurmOutput;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.InnerSlurm;

@@ -8,10 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Protection;
-import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.slurm.BatchProxy;
-import org.fulcrum.runtime.slurm.JobGroups;
-import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.node.allocation.HandoverWarnings;
+import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.slf4j.Logger;
@@ -27,26 +25,25 @@ public final class SlurmProtection {
     private static final Duration SETTINGS_AGE = Duration.ofSeconds(10);
     private static final String SRUN = "srun, whose tasks run outside the job";
 
-    private final Requeue.Context context;
-    private final ClusterFacts cluster;
+    private final SlurmContext context;
     private final ProtectedEnds ends;
 
-    SlurmProtection(Requeue.Context context, ClusterFacts cluster, ProtectedEnds ends) {
+    SlurmProtection(SlurmContext context, ProtectedEnds ends) {
         this.context = context;
-        this.cluster = cluster;
         this.ends = ends;
     }
 
     /** Returns whether a job is of Slurm, and has no proxy that would follow it to its first checkpoint. */
     public boolean forbids(Job job) {
         return job.isOfSlurm()
-                && BatchProxy.find(context.self(), job)
+                && context.local()
+                        .allocationOf(job)
                         .filter(proxy -> !proxy.variable(VARIABLE).isEmpty())
                         .isEmpty();
     }
 
     /** Returns the lines for the output of a script that starts. */
-    static List<String> warnings(BatchProxy proxy) {
+    static List<String> warnings(SlurmAllocation proxy) {
         List<String> lines = new ArrayList<>();
         if (proxy.variable(VARIABLE).isEmpty()) {
             return lines;
@@ -56,7 +53,7 @@ public final class SlurmProtection {
                     "Slurm has requeued the job, which has no usable checkpoint, so its script starts from the beginning");
         }
         try {
-            if (!SlurmOutput.ofWholeArray(proxy).isEmpty()) {
+            if (!proxy.sharedOutputs().isEmpty()) {
                 lines.add(
                         "the tasks of this array share their output, so a restart can repeat lines in it; use %a in its name");
             }
@@ -76,17 +73,19 @@ public final class SlurmProtection {
         if (!job.isOfSlurm()) {
             return wanted;
         }
-        BatchProxy proxy =
-                BatchProxy.find(context.self(), job).orElseThrow(() -> new IOException("its proxy has ended"));
-        SlurmJob slurmJob = SlurmController.job(job.slurmId())
+        SlurmAllocation proxy =
+                context.local().allocationOf(job).orElseThrow(() -> new IOException("its proxy has ended"));
+        SlurmJob slurmJob = context.slurm()
+                .job(job.slurmId())
                 .filter(found -> found.owner().uid() == job.uid())
                 .orElseThrow(() -> new IOException("the controller does not know the job"));
-        SlurmSettings settings = cluster.settings().get(SETTINGS_AGE);
+        SlurmSettings settings = context.cluster().settings().get(SETTINGS_AGE);
         Optional<String> obstacle = obstacle(
                 slurmJob,
                 job.isPart(),
                 RequeueCheck.keepsOutput(proxy, settings),
-                RequeueCheck.script(settings, context.self(), job.slurmId()));
+                context.local().script(settings, job.slurmId()),
+                context.clock().epochMillis());
         if (obstacle.isPresent()) {
             throw new IOException(obstacle.get());
         }
@@ -95,15 +94,18 @@ public final class SlurmProtection {
                 .isPresent()) {
             throw new IOException("its allocation already has a job that has moved or is protected");
         }
-        List<String> exceptions = Stream.concat(wanted.exceptions().stream(), SlurmOutput.ofWholeArray(proxy).stream())
+        List<String> exceptions = Stream.concat(wanted.exceptions().stream(), proxy.sharedOutputs().stream())
                 .toList();
-        SlurmController.change(
-                job.slurmId(), now -> List.of(TicketSettings.comment(now, Ticket.ofProtected(slurmJob, job.id()))));
+        context.slurm()
+                .change(
+                        job.slurmId(),
+                        now -> List.of(TicketSettings.comment(now, Ticket.ofProtected(slurmJob, job.id()))));
         return new Protection(wanted.intervalMillis(), exceptions);
     }
 
     /** Returns why a requeue could not continue a job from a checkpoint. */
-    static Optional<String> obstacle(SlurmJob job, boolean hasNetwork, boolean keepsOutput, String script) {
+    static Optional<String> obstacle(
+            SlurmJob job, boolean hasNetwork, boolean keepsOutput, String script, long nowMillis) {
         if (job.demands().nodeCount() > 1) {
             return Optional.of("it has several nodes");
         }
@@ -119,19 +121,20 @@ public final class SlurmProtection {
         if (HandoverWarnings.containsSrun(script)) {
             return Optional.of("its script contains " + SRUN);
         }
-        return RequeueCheck.obstacle(job, 0, System.currentTimeMillis()).map("it "::concat);
+        return RequeueCheck.obstacle(job, 0, nowMillis).map("it "::concat);
     }
 
     /** Takes {@link #begin} back, because the job stays unprotected. */
     public void cancel(Job job) {
         try {
             if (job.isOfSlurm()) {
-                SlurmController.change(
-                        job.slurmId(),
-                        now -> Ticket.of(now)
-                                .filter(ticket -> ticket.job().equals(job.id()) && !ticket.isOpen())
-                                .map(_ -> List.of("AdminComment=" + Ticket.without(now.adminComment())))
-                                .orElse(List.of()));
+                context.slurm()
+                        .change(
+                                job.slurmId(),
+                                now -> Ticket.of(now)
+                                        .filter(ticket -> ticket.job().equals(job.id()) && !ticket.isOpen())
+                                        .map(_ -> List.of("AdminComment=" + Ticket.without(now.adminComment())))
+                                        .orElse(List.of()));
             }
         } catch (IOException e) {
             LOG.debug("the next proxy of job {} must remove its ticket", job.id(), e);
@@ -143,14 +146,13 @@ public final class SlurmProtection {
         if (!job.isOfSlurm()) {
             return Optional.empty();
         }
-        if (JobGroups.isFrozen(job.firstPid())) {
+        if (context.local().isFrozen(job)) {
             return Optional.of("it is suspended");
         }
         if (ends.isGivenUp(job)) {
             return Optional.of(ProtectedEnds.REQUEUED);
         }
         return Optional.of("it runs " + SRUN)
-                .filter(_ -> context.jobs().members(job).stream()
-                        .anyMatch(pid -> ProcFs.status(pid, "Name").equals(Optional.of("srun"))));
+                .filter(_ -> context.local().hasSrun(context.jobs().members(job)));
     }
 }

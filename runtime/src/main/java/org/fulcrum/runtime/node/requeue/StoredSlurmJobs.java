@@ -1,26 +1,30 @@
 package org.fulcrum.runtime.node.requeue;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
+
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.lifecycle.StepResult;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.LatestAnswer;
-import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +40,7 @@ public final class StoredSlurmJobs {
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long RESUME_NANOS = RequeueRules.RESUME_TIMEOUT.toNanos();
-    private static final long POLL_NANOS = 500_000_000;
-    private static final int MAX_TENDED = 8;
+    private static final Duration POLL = Duration.ofMillis(500);
 
     /** The steps that the first node of the site takes for a stored job. */
     enum Care {
@@ -50,22 +53,24 @@ public final class StoredSlurmJobs {
         END
     }
 
-    private final LocalJobs jobs;
-    private final Set<String> tended = ConcurrentHashMap.newKeySet();
-    private final LatestAnswer<List<SlurmJob>> withTickets = new LatestAnswer<>(
-            "slurm queue",
-            () -> SlurmController.jobs("--states=all").stream()
-                    .filter(job -> Ticket.of(job).isPresent())
-                    .toList(),
-            Duration.ofSeconds(2),
-            System::nanoTime);
+    private final SlurmContext context;
+    /** The Slurm jobs that have a ticket, by their ids. */
+    private final LatestAnswer<Map<String, SlurmJob>> withTickets;
 
-    StoredSlurmJobs(LocalJobs jobs) {
-        this.jobs = jobs;
+    StoredSlurmJobs(SlurmContext context) {
+        this.context = context;
+        withTickets = new LatestAnswer<>(
+                context.ports().workers(),
+                "slurm queue",
+                () -> context.slurm().jobs("--states=all").stream()
+                        .filter(job -> Ticket.of(job).isPresent())
+                        .collect(Collectors.toMap(SlurmJob::id, job -> job, (first, _) -> first, LinkedHashMap::new)),
+                Duration.ofSeconds(2),
+                context.clock()::nanos);
     }
 
     /** Returns the jobs of Slurm that have a ticket. If the controller is slow, its last answer counts. */
-    private Optional<List<SlurmJob>> known() {
+    private Optional<Map<String, SlurmJob>> known() {
         return withTickets.get(ANSWER_TIMEOUT);
     }
 
@@ -80,18 +85,23 @@ public final class StoredSlurmJobs {
                         .orElse(found.restarts() > 0);
     }
 
-    private static Optional<SlurmJob> find(List<SlurmJob> all, Job job) {
-        return all.stream()
-                .filter(found -> found.id().equals(job.slurmId())
-                        && Ticket.of(found)
-                                .filter(ticket -> ticket.job().equals(Job.wholeId(job.id())))
-                                .isPresent())
-                .findFirst();
+    private static Optional<SlurmJob> find(Map<String, SlurmJob> all, Job job) {
+        return Optional.ofNullable(all.get(job.slurmId())).filter(found -> hasTicketOf(job, found));
+    }
+
+    private Optional<SlurmJob> ask(Job job) throws IOException {
+        return context.slurm().job(job.slurmId()).filter(found -> hasTicketOf(job, found));
+    }
+
+    private static boolean hasTicketOf(Job job, SlurmJob found) {
+        return Ticket.of(found)
+                .filter(ticket -> ticket.job().equals(Job.wholeId(job.id())))
+                .isPresent();
     }
 
     /** Returns a function that describes what a stored job waits for. Asks the controller at most once. */
     public Function<Job, String> descriptions() {
-        Optional<List<SlurmJob>> all = known();
+        Optional<Map<String, SlurmJob>> all = known();
         boolean isCurrent = withTickets.isCurrent();
         return job -> all.flatMap(found -> find(found, job))
                 .map(StoredSlurmJobs::describe)
@@ -127,7 +137,7 @@ public final class StoredSlurmJobs {
 
     /** Returns one line per job that is between two allocations and waits for Slurm, if a reader may see its user. */
     public List<String> waits(IntPredicate isVisible) {
-        return known().orElse(List.of()).stream()
+        return known().orElse(Map.of()).values().stream()
                 .filter(job -> job.isPending() && isVisible.test(job.owner().uid()))
                 .filter(job -> Ticket.of(job)
                         .filter(ticket -> ticket.isOpen() && ticket.state() != Ticket.State.HELD)
@@ -152,36 +162,39 @@ public final class StoredSlurmJobs {
                 : state.equals(Optional.of(Ticket.State.STORED)) ? Care.QUEUE : Care.NONE;
     }
 
-    /** Looks after some stored jobs, on other threads. One node of the site calls this regularly. */
-    public void tend(List<Job> stored) {
-        List<SlurmJob> all = stored.isEmpty() ? List.of() : known().orElse(List.of());
-        for (Job job : stored) {
-            if (find(all, job).filter(found -> careFor(found) != Care.NONE).isPresent()
-                    && tended.size() < MAX_TENDED
-                    && tended.add(job.id())) {
-                Thread.ofPlatform().daemon().name("tend " + job.id()).start(() -> {
-                    try {
-                        tend(job);
-                    } catch (IOException | OperatorException e) {
-                        LOG.debug("job {} stays as it is", job.id(), e);
-                    } finally {
-                        tended.remove(job.id());
-                    }
-                });
-            }
+    /** Reports the stored jobs that need care to the controller. One node of the site calls this after each listing. */
+    public void observe(List<Job> stored) {
+        Map<String, SlurmJob> all = stored.isEmpty() ? Map.of() : known().orElse(Map.of());
+        Set<String> outdated = stored.stream()
+                .filter(job -> find(all, job)
+                        .map(StoredSlurmJobs::careFor)
+                        .filter(care -> care != Care.NONE)
+                        .isPresent())
+                .map(Job::id)
+                .collect(Collectors.toSet());
+        context.controller().observe(facts -> facts.withOutdatedInSlurm(outdated));
+    }
+
+    StepResult tend(JobStatus status) {
+        try {
+            tend(status.image().flatMap(StoreEntry::label).orElseThrow().job());
+            return StepResult.DONE;
+        } catch (IOException | OperatorException e) {
+            LOG.debug("job {} stays as it is", status.id(), e);
+            return new StepResult.Failed(Failures.describe(e), true);
         }
     }
 
     /** Asks again, because the list may be seconds old. */
     private void tend(Job job) throws IOException, OperatorException {
-        Optional<SlurmJob> found =
-                find(SlurmController.job(job.slurmId()).stream().toList(), job);
+        Optional<SlurmJob> found = ask(job);
         switch (found.map(StoredSlurmJobs::careFor).orElse(Care.NONE)) {
-            case END -> jobs.endStored(job.id());
+            case END -> context.images().end(job.id(), SIGTERM);
             case QUEUE ->
-                Tickets.queue(found.orElseThrow(), found.flatMap(Ticket::of).orElseThrow());
+                context.tickets()
+                        .queue(found.orElseThrow(), found.flatMap(Ticket::of).orElseThrow());
             case REOPEN -> {
-                if (Tickets.reopen(job.slurmId())) {
+                if (context.tickets().reopen(job.slurmId())) {
                     tend(job);
                 }
             }
@@ -192,8 +205,8 @@ public final class StoredSlurmJobs {
     /** Cancels a job in Slurm that has ended in storage. */
     public void cancel(Job job) {
         try {
-            if (find(SlurmController.job(job.slurmId()).stream().toList(), job).isPresent()) {
-                SlurmController.cancel(job.slurmId());
+            if (ask(job).isPresent()) {
+                context.slurm().cancel(job.slurmId());
             }
         } catch (IOException e) {
             LOG.warn(
@@ -209,15 +222,15 @@ public final class StoredSlurmJobs {
      * started within 30 s.
      */
     public MoveResult resume(Job job, long bytes, boolean acceptsChangedFiles) throws OperatorException {
-        long startNanos = System.nanoTime();
+        long startNanos = context.clock().nanos();
         try {
             enqueue(job, acceptsChangedFiles);
             while (true) {
-                LockSupport.parkNanos(POLL_NANOS);
+                context.clock().sleep(POLL);
                 SlurmJob present = present(job);
-                long passedNanos = System.nanoTime() - startNanos;
+                long passedNanos = context.clock().nanos() - startNanos;
                 if (Ticket.of(present).filter(Ticket::isOpen).isEmpty()
-                        && jobs.storeEntries(job.id()).stream().noneMatch(StoreEntry::isJob)) {
+                        && context.images().entries(job.id()).stream().noneMatch(StoreEntry::isJob)) {
                     return new MoveResult.Moved(
                             new MoveCost(Job.STORAGE, present.nodeList(), bytes, passedNanos / 1e6, passedNanos / 1e6));
                 }
@@ -239,15 +252,15 @@ public final class StoredSlurmJobs {
     /**
      * Also requeues a job that has failed in Slurm while it was stored. Slurm decides whether the user may lift a hold.
      */
-    private static void enqueue(Job job, boolean acceptsChangedFiles) throws IOException, OperatorException {
+    private void enqueue(Job job, boolean acceptsChangedFiles) throws IOException, OperatorException {
         SlurmJob before = present(job);
         if (!isRecordOf(job, before) || before.isOver() && Ticket.of(before).isEmpty()) {
             throw forgotten(job);
         }
         if (before.isOver() && careFor(before) != Care.END) {
-            SlurmController.requeueEnded(before);
+            context.slurm().requeueEnded(before);
         }
-        boolean unusedReopened = Tickets.reopen(job.slurmId());
+        boolean unusedReopened = context.tickets().reopen(job.slurmId());
         SlurmJob present = present(job);
         Ticket ticket = Ticket.of(present).orElseThrow(() -> RequeueCheck.refusal(job, "has lost its AdminComment"));
         boolean isInHandover = present.reservation().equals(BatchProxy.reservationOf(ticket.job()));
@@ -258,17 +271,18 @@ public final class StoredSlurmJobs {
         Ticket ordered = (acceptsChangedFiles ? ticket.with(Ticket.Flag.FORCE) : ticket).without(Ticket.Flag.RESTART);
         if (present.isHeld()) {
             // The job may start as soon as it is released, so its settings come first.
-            Tickets.queue(present, ordered.with(Ticket.State.HELD));
-            if (!SlurmController.releaseAsOwner(present)) {
-                Tickets.queue(present, ticket.with(Ticket.State.HELD));
+            context.tickets().queue(present, ordered.with(Ticket.State.HELD));
+            if (!context.slurm().releaseAsOwner(present)) {
+                context.tickets().queue(present, ticket.with(Ticket.State.HELD));
                 throw RequeueCheck.refusal(job, adminHold(present));
             }
         }
-        Tickets.queueReleased(present, ordered);
+        context.tickets().queueReleased(present, ordered);
     }
 
-    private static SlurmJob present(Job job) throws IOException, OperatorException {
-        return SlurmController.job(job.slurmId())
+    private SlurmJob present(Job job) throws IOException, OperatorException {
+        return context.slurm()
+                .job(job.slurmId())
                 .filter(found -> found.owner().uid() == job.uid())
                 .orElseThrow(() -> forgotten(job));
     }

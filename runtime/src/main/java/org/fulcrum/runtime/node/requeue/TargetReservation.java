@@ -12,18 +12,18 @@ import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
-/** The reservation that keeps the room for a job, and leads the job to its target. Used by one thread. */
+/** The reservation that keeps the room for a job, and leads the job to its target. Not thread-safe. */
 final class TargetReservation {
     /** The job must start within this time, because it must end before the reservation. */
     private static final int EXTRA_MINUTES = 3;
 
-    private final String self;
+    private final SlurmContext context;
     private final Job job;
     private final String name;
     private String reservedNode = "";
 
-    TargetReservation(String self, Job job) {
-        this.self = self;
+    TargetReservation(SlurmContext context, Job job) {
+        this.context = context;
         this.job = job;
         name = BatchProxy.reservationOf(job.id());
     }
@@ -33,11 +33,11 @@ final class TargetReservation {
      * holds for all nodes of a job with several. Refuses a new node that the site has reserved before the job's end.
      */
     void create(RequeueRecord record, SlurmJob slurmJob) throws IOException {
-        boolean overlaps = record.target().equals(self) || record.hasPlaceholder() || job.hasPeers();
-        long now = System.currentTimeMillis();
+        boolean overlaps = record.target().equals(context.self()) || record.hasPlaceholder() || job.hasPeers();
+        long now = context.clock().epochMillis();
         long left = record.ticket(now).leftSeconds();
-        if (overlaps && !record.target().equals(self)) {
-            SiteReservations.read()
+        if (overlaps && !record.target().equals(context.self())) {
+            SiteReservations.read(context.slurm())
                     .requireFree(
                             Stream.of(SlurmController.slurmName(record.target()).split(","))
                                     .filter(node -> !slurmJob.isOn(node))
@@ -45,14 +45,15 @@ final class TargetReservation {
                             now / 1000,
                             record.endMillis(now) / 1000);
         }
-        SlurmController.reserve(new SlurmController.Reservation(
-                name,
-                record.target(),
-                record.partition(),
-                overlaps ? 0 : record.cores(),
-                job.uid(),
-                left == 0 ? "UNLIMITED" : Long.toString(Math.ceilDiv(left, 60) + EXTRA_MINUTES),
-                overlaps));
+        context.slurm()
+                .reserve(new SlurmController.Reservation(
+                        name,
+                        record.target(),
+                        record.partition(),
+                        overlaps ? 0 : record.cores(),
+                        job.uid(),
+                        left == 0 ? "UNLIMITED" : Long.toString(Math.ceilDiv(left, 60) + EXTRA_MINUTES),
+                        overlaps));
         reservedNode = record.target();
     }
 
@@ -63,12 +64,12 @@ final class TargetReservation {
     void bind(SlurmJob slurmJob, RequeueRecord record) throws IOException {
         try {
             if (!reservedNode.equals(record.target())) {
-                SlurmController.hold(slurmJob);
+                context.slurm().hold(slurmJob);
                 remove(Optional.of(slurmJob));
                 create(record, slurmJob);
             }
-            Ticket ticket = record.ticket(System.currentTimeMillis());
-            SlurmController.change(job.slurmId(), now -> {
+            Ticket ticket = record.ticket(context.clock().epochMillis());
+            context.slurm().change(job.slurmId(), now -> {
                 List<String> settings =
                         new ArrayList<>(List.of("ReqNodeList=", "ReservationName=" + name, "StartTime=now"));
                 settings.addAll(TicketSettings.limit(now, ticket.leftSeconds()));
@@ -87,9 +88,9 @@ final class TargetReservation {
     /** Slurm removes no reservation that a job has. */
     void remove(Optional<SlurmJob> living) throws IOException {
         if (living.isPresent() && living.get().reservation().equals(name)) {
-            SlurmController.update(living.get(), "ReservationName=");
+            context.slurm().update(living.get(), "ReservationName=");
         }
-        SlurmController.removeReservation(name);
+        context.slurm().removeReservation(name);
         reservedNode = "";
     }
 }

@@ -1,17 +1,17 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Set;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.work.NodeClock;
 
 /** Changes jobs in Slurm as their tickets demand. Any node may repeat each change. Thread-safe. */
-final class Tickets {
-    private Tickets() {}
+record Tickets(SlurmController slurm, NodeClock clock) {
 
     /** Returns whether Slurm still has the ticket of the same handover, or none. */
     private static boolean isCurrent(SlurmJob job, Ticket ticket) {
@@ -21,25 +21,25 @@ final class Tickets {
     }
 
     /** Puts a stored job that waits into the queue, or leaves it held if its ticket says so. */
-    static void queue(SlurmJob job, Ticket ticket) throws IOException {
+    void queue(SlurmJob job, Ticket ticket) throws IOException {
         awaitNextSecond(); // also for a held job, which a person may release at once
         if (!job.reservation().isEmpty()) {
-            SlurmController.update(job, "ReservationName=");
+            slurm.update(job, "ReservationName=");
         }
         if (ticket.state() == Ticket.State.HELD) {
-            SlurmController.change(
+            slurm.change(
                     job.id(),
                     now -> now.isPending() && isCurrent(now, ticket) ? TicketSettings.waiting(now, ticket) : List.of());
         } else {
-            SlurmController.release(job);
+            slurm.release(job);
             queueReleased(job, ticket);
-            Turn.shortenDelays(job);
+            Turn.shortenDelays(slurm, clock, job.arrayId(), Set.of());
         }
     }
 
     /** Like {@link #queue}, but lifts no hold. */
-    static void queueReleased(SlurmJob job, Ticket ticket) throws IOException {
-        SlurmController.change(
+    void queueReleased(SlurmJob job, Ticket ticket) throws IOException {
+        slurm.change(
                 job.id(),
                 now -> now.isPending() && isCurrent(now, ticket) ? TicketSettings.queued(now, ticket) : List.of());
     }
@@ -48,12 +48,12 @@ final class Tickets {
      * Takes back everything that a handover has changed, at the job's new home. The job's time has run again since the
      * start of its allocation, except for {@code loadMillis} in which its image was read.
      */
-    static void settle(SlurmJob job, Ticket ticket, long loadMillis) throws IOException {
+    void settle(SlurmJob job, Ticket ticket, long loadMillis) throws IOException {
         leaveReservation(job, ticket.job());
         if (ticket.state() == Ticket.State.QUEUED && ticket.goesFirst()) {
-            SlurmController.release(job);
+            slurm.release(job);
         }
-        SlurmController.change(
+        slurm.change(
                 job.id(),
                 now -> Ticket.of(now)
                         .filter(_ -> now.isAllocated() && isCurrent(now, ticket))
@@ -64,34 +64,34 @@ final class Tickets {
                                 resumed.leftSeconds() == 0
                                         ? 0
                                         : (job.times().startSeconds() + resumed.leftSeconds()) * 1000 + loadMillis,
-                                System.currentTimeMillis()))
+                                clock.epochMillis()))
                         .orElse(List.of()));
     }
 
     /** Closes the ticket of a job that runs in an allocation again, unless another node has done that. */
-    static void settle(String slurmId, Ticket ticket, long endMillis) throws IOException {
-        SlurmController.change(
+    void settle(String slurmId, Ticket ticket, long endMillis) throws IOException {
+        slurm.change(
                 slurmId,
                 now -> now.isAllocated() && Ticket.of(now).isPresent() && isCurrent(now, ticket)
-                        ? TicketSettings.settled(now, ticket, endMillis, System.currentTimeMillis())
+                        ? TicketSettings.settled(now, ticket, endMillis, clock.epochMillis())
                         : List.of());
     }
 
     /** Removes the reservation in which a job has started. Slurm would end the job with that reservation. */
-    static void leaveReservation(SlurmJob job, String jobId) throws IOException {
+    void leaveReservation(SlurmJob job, String jobId) throws IOException {
         if (job.reservation().equals(BatchProxy.reservationOf(jobId))) {
-            SlurmController.update(job, "ReservationName=");
-            SlurmController.removeReservation(job.reservation());
+            slurm.update(job, "ReservationName=");
+            slurm.removeReservation(job.reservation());
         }
     }
 
     /** Adds the count of requeues to the ticket of a running job, if release 0.3 has left it out. */
-    static void completeCount(SlurmJob job) throws IOException {
+    void completeCount(SlurmJob job) throws IOException {
         Optional<Ticket> old = Ticket.of(job)
                 .filter(ticket ->
                         ticket.state() == Ticket.State.RUNNING && ticket.restarts() == 0 && job.restarts() > 0);
         if (old.isPresent()) {
-            SlurmController.change(
+            slurm.change(
                     job.id(),
                     now -> Ticket.of(now).equals(old)
                             ? List.of(TicketSettings.comment(now, old.get().withRestarts(job.restarts())))
@@ -100,8 +100,8 @@ final class Tickets {
     }
 
     /** Opens the ticket of a protected job that Slurm has requeued. Returns false for any other job. */
-    static boolean reopen(String slurmId) throws IOException {
-        return SlurmController.change(
+    boolean reopen(String slurmId) throws IOException {
+        return slurm.change(
                 slurmId,
                 job -> Ticket.of(job)
                         .filter(ticket -> ticket.isOutdated(job))
@@ -113,8 +113,8 @@ final class Tickets {
      * Removes the closed ticket of a requeued job that cannot continue. If that job has moved, Slurm gets its whole
      * time limit again.
      */
-    static void remove(String slurmId, String jobId) throws IOException {
-        SlurmController.change(
+    void remove(String slurmId, String jobId) throws IOException {
+        slurm.change(
                 slurmId,
                 job -> Ticket.of(job)
                         .filter(ticket ->
@@ -124,10 +124,7 @@ final class Tickets {
     }
 
     /** A node refuses a job that starts in the second of its requeue, as if its credential were the revoked one. */
-    static void awaitNextSecond() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-        while (deadline - System.nanoTime() > 0) {
-            LockSupport.parkNanos(deadline - System.nanoTime());
-        }
+    void awaitNextSecond() {
+        clock.sleep(Duration.ofSeconds(1));
     }
 }

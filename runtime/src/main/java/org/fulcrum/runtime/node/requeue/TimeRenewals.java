@@ -9,14 +9,13 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Slurm's time limit from ending a job while its image is written or read. A transfer that makes no progress gets
- * no further time. Used by one thread.
+ * no further time. Not thread-safe.
  */
 final class TimeRenewals {
     private static final Logger LOG = LoggerFactory.getLogger(TimeRenewals.class);
@@ -46,10 +45,10 @@ final class TimeRenewals {
      *
      * @param slurmIds the ids in Slurm of the jobs that are being stored or resumed, by their ids in Fulcrum
      */
-    void update(Map<String, String> slurmIds, List<Activity> moves, long nowMillis) {
+    void update(SlurmContext context, Map<String, String> slurmIds, List<Activity> moves, long nowMillis) {
         for (Map.Entry<String, String> job : due(slurmIds, moves, nowMillis).entrySet()) {
             try {
-                renew(job.getKey(), job.getValue());
+                renew(context, job.getKey(), job.getValue());
             } catch (IOException e) {
                 LOG.warn(
                         LogEvent.SLURM_FAILED,
@@ -85,11 +84,12 @@ final class TimeRenewals {
         return due;
     }
 
-    private void renew(String jobId, String slurmId) throws IOException {
-        boolean isExtended = SlurmController.change(slurmId, job -> settings(jobId, job, System.currentTimeMillis()));
-        Optional<SlurmJob> job = isExtended ? SlurmController.job(slurmId) : Optional.empty();
+    private void renew(SlurmContext context, String jobId, String slurmId) throws IOException {
+        boolean isExtended = context.slurm()
+                .change(slurmId, job -> settings(jobId, job, context.clock().epochMillis()));
+        Optional<SlurmJob> job = isExtended ? context.slurm().job(slurmId) : Optional.empty();
         if (job.filter(SlurmJob::isRunning).isPresent()) {
-            Tickets.leaveReservation(job.get(), Job.wholeId(jobId));
+            context.tickets().leaveReservation(job.get(), Job.wholeId(jobId));
         }
     }
 

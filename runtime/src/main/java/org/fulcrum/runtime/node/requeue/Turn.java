@@ -2,7 +2,7 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.Optional;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -11,12 +11,13 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.work.NodeClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps other jobs from taking a job's turn in its array, its licences, or its share of a limit. A requeue frees all of
- * these some seconds before the job may start again. If the runtime dies, all of this expires. Used by one thread.
+ * these some seconds before the job may start again. If the runtime dies, all of this expires. Not thread-safe.
  */
 final class Turn {
     private static final Logger LOG = LoggerFactory.getLogger(Turn.class);
@@ -29,15 +30,31 @@ final class Turn {
 
     private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Assumed max difference between the clocks of the controller and of this node. */
+    private static final int CLOCK_SKEW_SECONDS = 5;
+
+    private final SlurmContext context;
     private final Job job;
+
+    /** Slurm no longer shows that a task is throttled once it has its own record and a start time. */
     private final Set<String> delayedIds = new HashSet<>();
+
     private OptionalLong delayedNanos = OptionalLong.empty();
     private boolean mayHavePlaceholder;
+    private boolean mayHaveDelays;
+    private String arrayId = "";
 
-    /** With {@code isInherited}, an earlier runtime may have submitted a placeholder. */
-    Turn(Job job, boolean isInherited) {
+    /** With {@code isInherited}, an earlier runtime may have submitted a placeholder, and delayed other tasks. */
+    Turn(SlurmContext context, Job job, boolean isInherited) {
+        this.context = context;
+        mayHaveDelays = isInherited;
         this.job = job;
         mayHavePlaceholder = isInherited;
+    }
+
+    /** Follows each answer of Slurm about the job. */
+    void observe(SlurmJob slurmJob) {
+        arrayId = slurmJob.arrayId();
     }
 
     private String name() {
@@ -50,7 +67,8 @@ final class Turn {
             delaySiblings(slurmJob);
             if (!mayHavePlaceholder && (!slurmJob.demands().licences().isEmpty() || hasRivals(slurmJob))) {
                 mayHavePlaceholder = true;
-                String unusedId = new Placeholder(name(), slurmJob, minutes, excludedNodes).submitAsOwner(true);
+                String unusedId =
+                        new Placeholder(context.slurm(), name(), slurmJob, minutes, excludedNodes).submitAsOwner(true);
             }
         } catch (IOException e) {
             LOG.warn(
@@ -58,17 +76,18 @@ final class Turn {
         }
     }
 
-    private static boolean hasRivals(SlurmJob slurmJob) throws IOException {
+    private boolean hasRivals(SlurmJob slurmJob) throws IOException {
         return !slurmJob.owner().account().isEmpty()
-                && SlurmController.jobs(
-                                "--states=PENDING", "--qos=" + slurmJob.owner().qos())
+                && context
+                        .slurm()
+                        .jobs("--states=PENDING", "--qos=" + slurmJob.owner().qos())
                         .stream()
                         .anyMatch(other -> other.reason().matches("(QOS|Assoc).*"));
     }
 
     /** Extends the delay of the other tasks of the array, if that is due. */
     void renew(SlurmJob slurmJob) throws IOException {
-        if (delayedNanos.isPresent() && System.nanoTime() - delayedNanos.getAsLong() > RENEWAL_NANOS) {
+        if (delayedNanos.isPresent() && context.clock().nanos() - delayedNanos.getAsLong() > RENEWAL_NANOS) {
             delaySiblings(slurmJob);
         }
     }
@@ -77,16 +96,18 @@ final class Turn {
         if (slurmJob.arrayId().isEmpty()) {
             return;
         }
-        long nowSeconds = System.currentTimeMillis() / 1000;
-        for (SlurmJob sibling : SlurmController.jobs("--states=PENDING", "--jobs=" + slurmJob.arrayId())) {
+        long nowSeconds = context.clock().epochMillis() / 1000;
+        for (SlurmJob sibling : context.slurm().jobs("--states=PENDING", "--jobs=" + slurmJob.arrayId())) {
             boolean delays = mustWait(sibling, nowSeconds) || delayedIds.contains(sibling.id());
             // Another handover may have delayed the task, and will shorten that delay at its own end.
             if (delays || sibling.isThrottled()) {
-                delayedNanos = OptionalLong.of(System.nanoTime());
+                delayedNanos = OptionalLong.of(context.clock().nanos());
             }
             if (delays) {
+                observe(slurmJob);
+                mayHaveDelays = true;
                 delayedIds.add(sibling.id());
-                SlurmController.update(sibling, "StartTime=now+" + HANDOVER_DELAY_SECONDS);
+                context.slurm().update(sibling, "StartTime=now+" + HANDOVER_DELAY_SECONDS);
             }
         }
     }
@@ -103,36 +124,39 @@ final class Turn {
     }
 
     /**
-     * Shortens the delay of the other tasks after a stored task has been queued. Any node can do this, because Slurm
-     * may reboot the task's old node before {@link #pass}.
+     * Shortens the delay of the other tasks of an array. Any node can do this, because Slurm may reboot the old node of
+     * a stored task before {@link #pass}. A second call changes nothing.
      */
-    static void shortenDelays(SlurmJob queued) throws IOException {
-        if (queued.arrayId().isEmpty()) {
-            return;
-        }
-        for (SlurmJob sibling : SlurmController.jobs("--states=PENDING", "--jobs=" + queued.arrayId())) {
-            long leftSeconds = sibling.times().startSeconds() - System.currentTimeMillis() / 1000;
-            if (sibling.isThrottled()
-                    && leftSeconds > DELAY_SECONDS
-                    && leftSeconds <= HANDOVER_DELAY_SECONDS + 1
-                    && Ticket.of(sibling).filter(Ticket::isOpen).isEmpty()) {
-                SlurmController.update(sibling, "StartTime=now+" + DELAY_SECONDS);
+    static void shortenDelays(SlurmController slurm, NodeClock clock, String arrayId, Set<String> delayedIds)
+            throws IOException {
+        for (SlurmJob sibling :
+                arrayId.isEmpty() ? List.<SlurmJob>of() : slurm.jobs("--states=PENDING", "--jobs=" + arrayId)) {
+            if (isDelayed(sibling, delayedIds, clock.epochMillis() / 1000)) {
+                slurm.update(sibling, "StartTime=now+" + DELAY_SECONDS);
             }
         }
+    }
+
+    /** Returns whether a task still has the long delay of a handover. */
+    static boolean isDelayed(SlurmJob sibling, Set<String> delayedIds, long nowSeconds) {
+        long leftSeconds = sibling.times().startSeconds() - nowSeconds;
+        return leftSeconds > DELAY_SECONDS
+                && (delayedIds.contains(sibling.id())
+                        || sibling.isThrottled()
+                                && leftSeconds <= HANDOVER_DELAY_SECONDS + CLOCK_SKEW_SECONDS
+                                && Ticket.of(sibling).filter(Ticket::isOpen).isEmpty());
     }
 
     /** Follows the order that lets the job start, before all others. */
     void pass() throws IOException {
         delayedNanos = OptionalLong.empty();
         if (mayHavePlaceholder) {
-            SlurmController.cancel("--name=" + name(), "--user=" + Integer.toUnsignedString(job.uid()));
+            context.slurm().cancel("--name=" + name(), "--user=" + Integer.toUnsignedString(job.uid()));
             mayHavePlaceholder = false;
         }
-        for (String id : delayedIds) {
-            Optional<SlurmJob> sibling = SlurmController.job(id).filter(SlurmJob::isPending);
-            if (sibling.isPresent()) {
-                SlurmController.update(sibling.get(), "StartTime=now+" + DELAY_SECONDS);
-            }
+        if (mayHaveDelays) {
+            shortenDelays(context.slurm(), context.clock(), arrayId, delayedIds);
+            mayHaveDelays = false;
         }
         delayedIds.clear();
     }

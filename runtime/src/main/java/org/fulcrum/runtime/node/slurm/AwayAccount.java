@@ -88,7 +88,7 @@ final class AwayAccount {
 
     private void store() {
         try {
-            SlurmController.change(slurmId, job -> List.of("AdminComment=" + comment(job.adminComment())));
+            SlurmController.INSTALLED.change(slurmId, job -> List.of("AdminComment=" + comment(job.adminComment())));
         } catch (IOException e) {
             LOG.debug("the usage of Slurm job {} is not stored: {}", slurmId, e.getMessage());
         } finally {

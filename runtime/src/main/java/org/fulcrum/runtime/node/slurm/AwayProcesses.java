@@ -111,8 +111,10 @@ public final class AwayProcesses implements Peers {
     }
 
     private static Optional<Set<String>> askForNodes(String slurmId) throws IOException {
-        Optional<SlurmJob> job = SlurmController.job(slurmId).filter(SlurmJob::isRunning);
-        return job.isPresent() ? Optional.of(SlurmController.names(job.get().nodeList())) : Optional.empty();
+        Optional<SlurmJob> job = SlurmController.INSTALLED.job(slurmId).filter(SlurmJob::isRunning);
+        return job.isPresent()
+                ? Optional.of(SlurmController.INSTALLED.names(job.get().nodeList()))
+                : Optional.empty();
     }
 
     AwayUsage usage(String slurmId) {

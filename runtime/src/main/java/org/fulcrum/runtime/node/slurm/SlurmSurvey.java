@@ -30,7 +30,7 @@ final class SlurmSurvey {
 
     private static final long FIRST_ANSWER_MILLIS = 2_000;
 
-    private final Recent<SlurmSettings> settings = new Recent<>(SlurmController::settings);
+    private final Recent<SlurmSettings> settings = new Recent<>(SlurmController.INSTALLED::settings);
     private volatile Optional<SlurmFacts> latest = Optional.empty();
     private volatile String failure = "";
     private Optional<CompletableFuture<Boolean>> firstAnswer = Optional.empty();
@@ -63,7 +63,10 @@ final class SlurmSurvey {
         do {
             try {
                 latest = Optional.of(new SlurmFacts(
-                        Instant.now(), settings.get(SETTINGS_AGE), SlurmController.nodes(), SlurmQueue.read()));
+                        Instant.now(),
+                        settings.get(SETTINGS_AGE),
+                        SlurmController.INSTALLED.nodes(),
+                        SlurmQueue.read()));
                 failure = "";
             } catch (IOException | RuntimeException e) {
                 failure = Failures.describe(e);

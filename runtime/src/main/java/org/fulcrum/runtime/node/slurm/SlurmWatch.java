@@ -156,12 +156,12 @@ public final class SlurmWatch implements AutoCloseable {
     synchronized void refresh() {
         wantedDrain = drain.jobOrder().isPresent();
         try {
-            store(SlurmController.node(self));
+            store(SlurmController.INSTALLED.node(self));
             if (node.isPresent() && undrainingJobs.isEmpty()) {
                 follow(rules.get().causeToEmpty(node.get()));
             }
             if (node.isPresent() && undrainingJobs.isEmpty() && changeDrain(node.get())) {
-                store(SlurmController.node(self));
+                store(SlurmController.INSTALLED.node(self));
             }
             failure = "";
         } catch (IOException | OperatorException | RuntimeException e) {
@@ -204,13 +204,13 @@ public final class SlurmWatch implements AutoCloseable {
     private boolean changeDrain(SlurmNode state) throws IOException {
         if (wantedDrain && !state.isDrained()) {
             String reason = drain.availability().reason();
-            SlurmController.drain(
+            SlurmController.INSTALLED.drain(
                     self, // sinfo -R shows only 20 characters.
                     reason.isEmpty() ? SlurmNode.OWN_REASON : PlainText.of(reason) + " (" + SlurmNode.OWN_REASON + ")");
             return true;
         }
         if (!wantedDrain && state.isDrainedByFulcrum()) {
-            SlurmController.resume(self);
+            SlurmController.INSTALLED.resume(self);
             return true;
         }
         return false;

@@ -3,17 +3,26 @@ package org.fulcrum.runtime.node.jobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.JobController;
+import org.fulcrum.runtime.lifecycle.JobSize;
+import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
+import org.fulcrum.runtime.lifecycle.ports.SiteNodes;
+import org.fulcrum.runtime.lifecycle.rules.DrainRule;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.work.ManualWork;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,22 +36,42 @@ class JobDrainTest {
 
     private final ScriptedJobMoves moves = new ScriptedJobMoves();
     private final Shell shell = new Shell();
-    private final List<Runnable> started = new ArrayList<>();
-    private final AtomicLong clockMillis = new AtomicLong();
+    private final ManualWork work = new ManualWork();
+    private final JobController controller = new JobController(work, work);
+    private final AtomicReference<JobDrainOrder> ordered = new AtomicReference<>(PLAIN);
     private final JobRegistry registry;
     private final List<JobMover.EndedOrder> ended = new ArrayList<>();
     private final JobMover mover;
     private final JobDrain drain;
 
     JobDrainTest(@TempDir Path directory) throws IOException {
-        registry = new JobRegistry(directory, moves, "", _ -> "ann", _ -> {}, (_, record) -> record.run());
+        registry = new JobRegistry(directory, moves, "", _ -> "ann", _ -> {}, controller);
         registry.start();
         moves.onLeft = registry::left;
-        JobTargets targets = new JobTargets(() -> Stream.of("n2", "n3")
-                .map(name -> new JobTargets.Candidate(name, IDLE, false))
-                .toList());
-        mover = new JobMover(registry, moves, _ -> moves, targets, new JobMoveTimes(Stream::empty), ended::add);
-        drain = new JobDrain(mover, started::add, clockMillis::get);
+        JobTargets targets = new JobTargets(
+                work,
+                () -> Stream.of("n2", "n3")
+                        .map(name -> new SiteNodes.Candidate(name, IDLE, false))
+                        .toList(),
+                _ -> false);
+        SiteNodes site = (SiteNodes) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SiteNodes.class}, (_, method, _) -> {
+                    throw new AssertionError("the drain has called " + method);
+                });
+        JobPorts ports = new JobPorts(
+                "n1",
+                work,
+                work,
+                controller,
+                new Observations(work),
+                moves,
+                registry,
+                site,
+                Optional.empty(),
+                () -> Optional.ofNullable(ordered.get()));
+        mover = new JobMover(ports, _ -> moves, targets, new JobMoveTimes(Stream::empty), ended::add);
+        drain = new JobDrain(mover, () -> "root@n1");
+        drain.start();
     }
 
     @AfterEach
@@ -57,9 +86,8 @@ class JobDrainTest {
     }
 
     private void step() {
-        drain.startMoves(PLAIN, "root@n1");
-        started.forEach(Runnable::run);
-        started.clear();
+        drain.observe();
+        work.runRound();
     }
 
     @Test
@@ -100,10 +128,10 @@ class JobDrainTest {
         step();
         step();
         assertEquals(List.of("n2"), moves.targets);
-        assertEquals(Optional.of("refused: uses a device"), drain.obstacle(id));
+        assertEquals(List.of(new NodeNeed(NodeNeed.Kind.JOB, id, "refused: uses a device")), drain.needs(true));
 
         moves.refusalByNode.clear();
-        clockMillis.set(1_000);
+        work.sleep(Duration.ofSeconds(1));
         step();
         assertEquals(List.of(), registry.running());
     }
@@ -128,9 +156,7 @@ class JobDrainTest {
 
         assertEquals(
                 List.of(valuable, large, young),
-                Stream.of(young, large, valuable)
-                        .sorted(JobDrain.precedence(new JobDrainOrder(false, Optional.of(Instant.MAX), false)))
-                        .toList());
+                Stream.of(young, large, valuable).sorted(DrainRule.bySize(true)).toList());
     }
 
     @Test
@@ -138,8 +164,8 @@ class JobDrainTest {
         newJob();
         List.of("n2", "n3").forEach(node -> moves.refusalByNode.put(node, Reason.blocker("no-memory", "full")));
 
-        drain.startMoves(new JobDrainOrder(false, Optional.empty(), true), "root@n1");
-        started.forEach(Runnable::run);
+        ordered.set(new JobDrainOrder(false, Optional.empty(), true));
+        step();
 
         assertEquals(
                 List.of(Job.STORAGE + " moved"),
@@ -149,14 +175,17 @@ class JobDrainTest {
     @ParameterizedTest
     @CsvSource({"'', n2", "n1 n2, n3", "n4 n1 n2, n4"})
     void planOfARebootAvoidsLaterNodesAndUsesThePreviousOne(String order, String target) throws Exception {
-        JobTargets targets = new JobTargets(() -> Stream.of(2, 3, 4)
-                .map(load -> new JobTargets.Candidate(
-                        "n" + load, new NodeReading(2, load, 1, load, load, 1L << 33, 1L << 33, 0, 0, 0, 0), false))
-                .toList());
+        JobTargets targets = new JobTargets(
+                work,
+                () -> Stream.of(2, 3, 4)
+                        .map(load -> new SiteNodes.Candidate(
+                                "n" + load,
+                                new NodeReading(2, load, 1, load, load, 1L << 33, 1L << 33, 0, 0, 0, 0),
+                                false))
+                        .toList(),
+                _ -> false);
         JobDrain planner = new JobDrain(
-                new JobMover(registry, moves, _ -> moves, targets, mover.times(), ended::add),
-                started::add,
-                clockMillis::get);
+                new JobMover(mover.ports(), _ -> moves, targets, mover.times(), ended::add), () -> "root@n1");
         newJob();
 
         assertEquals(

@@ -16,12 +16,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.node.Await;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.work.SystemWork;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +40,12 @@ class JobRegistryTest {
     JobRegistryTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
         registry = new JobRegistry(
-                directory, moves, "first boot", _ -> userName.get(), lost::add, (_, record) -> record.run());
+                directory,
+                moves,
+                "first boot",
+                _ -> userName.get(),
+                lost::add,
+                new JobController(SystemWork.INSTANCE, SystemWork.INSTANCE));
         registry.start();
     }
 
@@ -50,7 +57,13 @@ class JobRegistryTest {
 
     private void restart(String boot) {
         registry.close();
-        registry = new JobRegistry(directory, moves, boot, _ -> userName.get(), lost::add, (_, record) -> record.run());
+        registry = new JobRegistry(
+                directory,
+                moves,
+                boot,
+                _ -> userName.get(),
+                lost::add,
+                new JobController(SystemWork.INSTANCE, SystemWork.INSTANCE));
         registry.start();
     }
 
@@ -61,6 +74,7 @@ class JobRegistryTest {
     private List<JobRow> rows(Job job, Caller reader, boolean isViewer) {
         return new JobListing(
                         "n1",
+                        new JobController(SystemWork.INSTANCE, SystemWork.INSTANCE),
                         registry,
                         moves,
                         List::of,

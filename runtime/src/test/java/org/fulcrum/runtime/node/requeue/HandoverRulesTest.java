@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.node.allocation.HandoverWarnings;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.junit.jupiter.api.Test;
@@ -85,7 +87,7 @@ class HandoverRulesTest {
     void storedJobResumesOnlyInALaterAllocationOnThisNode(String state, String node, String restarts, boolean resumes) {
         assertEquals(
                 resumes,
-                Arrivals.isNewAllocation(
+                Arrival.isNewAllocation(
                         SlurmJob.of(Map.of(
                                 "State",
                                 state,
@@ -170,5 +172,28 @@ class HandoverRulesTest {
                         SlurmJob.of(Map.of("JobID", "8", "UserID", uid, "NumNodes", nodes)))
                 .orElse("none");
         assertTrue(obstacle.contains(cause), obstacle);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2-9%1, 600, '', true",
+        "2-9%1, 604, '', true",
+        "2-9%1, 15, 8, false",
+        "2-9%1, 3600, '', false",
+        "2-9, 600, '', false",
+        "2, 600, 8, true"
+    })
+    void onlyTheDelayOfAHandoverIsShortened(String tasks, long leftSeconds, String delayedId, boolean isShortened) {
+        SlurmJob sibling = SlurmJob.of(Map.of(
+                "JobID",
+                "8",
+                "ArrayJobID",
+                "7",
+                "ArrayTaskID",
+                tasks,
+                "StartTime",
+                Long.toString(1_000 + leftSeconds)));
+
+        assertEquals(isShortened, Turn.isDelayed(sibling, Set.of(delayedId), 1_000));
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.fulcrum.runtime.node.allocation.SlurmOutput;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +64,7 @@ class ProtectionRulesTest {
         List<String> queued = TicketSettings.queued(requeued, open);
         assertEquals(List.of("ReqNodeList=", "StartTime=now"), queued.subList(1, queued.size()));
         SlurmJob started = job("RUNNING", "n2", 2, commentIn(queued));
-        assertTrue(Arrivals.isNewAllocation(started, "n2")
+        assertTrue(Arrival.isNewAllocation(started, "n2")
                 && Ticket.of(started).orElseThrow().isOfRestart());
         assertEquals(
                 List.of("AdminComment=fulcrum:job=j-a,state=protected,restarts=2"),
@@ -108,7 +109,7 @@ class ProtectionRulesTest {
     void userLearnsWhyAJobIsUnprotected(String nodes, String requeue, String resources, String script, String cause) {
         SlurmJob job = SlurmJob.of(Map.of(
                 "State", "RUNNING", "BatchFlag", "1", "NumNodes", nodes, "Requeue", requeue, "tres-alloc", resources));
-        String obstacle = SlurmProtection.obstacle(job, false, true, script).orElse("none");
+        String obstacle = SlurmProtection.obstacle(job, false, true, script, 0).orElse("none");
         assertTrue(obstacle.contains(cause), obstacle);
     }
 

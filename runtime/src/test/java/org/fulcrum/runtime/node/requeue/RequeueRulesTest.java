@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.requeue.LocalJobs.Fate;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses.Fate;
 import org.fulcrum.runtime.node.requeue.RequeueRules.Answer;
 import org.fulcrum.runtime.node.requeue.RequeueRules.Facts;
 import org.fulcrum.runtime.node.requeue.RequeueRules.Step;

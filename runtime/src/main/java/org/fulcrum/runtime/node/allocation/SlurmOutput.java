@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.requeue;
+package org.fulcrum.runtime.node.allocation;
 
 import static org.fulcrum.runtime.abi.FileControl.SEEK_END;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
@@ -23,7 +23,7 @@ import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.SlurmController;
 
 /** Finds out who else writes to the output of a protected job: Slurm, the proxy, or other jobs. */
-final class SlurmOutput {
+public final class SlurmOutput {
 
     private static final int TAIL_BYTES = 1_024;
     private static final Pattern ID_OF_TASK = Pattern.compile("%[0-9]*[ajJ]");
@@ -60,7 +60,7 @@ final class SlurmOutput {
             if (path.startsWith("/")
                     && !path.equals("/dev/null")
                     && !isOfOneJob(proxy, path)
-                    && SlurmController.outputPatterns(proxy.job().id()).stream()
+                    && SlurmController.INSTALLED.outputPatterns(proxy.job().id()).stream()
                             .skip(stream - 1)
                             .limit(1)
                             .noneMatch(ID_OF_TASK.asPredicate())) {
@@ -71,7 +71,7 @@ final class SlurmOutput {
     }
 
     /** Returns whether a path is an output of a proxy, and no other job has written the last line before an offset. */
-    static boolean hasNoOtherWriter(BatchProxy proxy, UserAgent agent, String path, long end) {
+    public static boolean hasNoOtherWriter(BatchProxy proxy, UserAgent agent, String path, long end) {
         return (pathOf(proxy, 1).equals(path) || pathOf(proxy, 2).equals(path))
                 && (isOfOneJob(proxy, path) || endsWithLineOfSlurm(tail(agent, path, end)));
     }
@@ -80,7 +80,7 @@ final class SlurmOutput {
      * Returns whether Slurm has made a name from {@code %j}, or from {@code %A} and {@code %a}. The ids of the array
      * may be empty.
      */
-    static boolean isOfOneJob(String name, String slurmId, String arrayId, String taskId) {
+    public static boolean isOfOneJob(String name, String slurmId, String arrayId, String taskId) {
         List<String> numbers = new ArrayList<>(
                 NUMBER.matcher(name).results().map(number -> number.group(1)).toList());
         // The last task of an array has the id of the array.
@@ -88,7 +88,8 @@ final class SlurmOutput {
                 || numbers.remove(arrayId) && numbers.contains(taskId);
     }
 
-    static boolean endsWithLineOfSlurm(String text) {
+    /** Returns whether Slurm or the proxy has written the last line of a text. */
+    public static boolean endsWithLineOfSlurm(String text) {
         return LAST_LINE.matcher(text).find();
     }
 

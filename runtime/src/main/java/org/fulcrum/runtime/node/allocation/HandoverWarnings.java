@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.requeue;
+package org.fulcrum.runtime.node.allocation;
 
 import java.util.Arrays;
 import java.util.List;
@@ -8,7 +8,7 @@ import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.slurm.BatchProxy;
 
 /** Finds what a job of Slurm may notice in its new allocation. */
-final class HandoverWarnings {
+public final class HandoverWarnings {
     private static final Pattern SRUN = outsideComments("srun");
     private static final Pattern NODE_NAMES =
             outsideComments("SLURM_NODELIST|SLURM_JOB_NODELIST|SLURMD_NODENAME|mpirun|mpiexec");
@@ -20,7 +20,7 @@ final class HandoverWarnings {
     }
 
     /** Returns the warnings about the text of a batch script. */
-    static List<String> ofScript(String script) {
+    public static List<String> ofScript(String script) {
         return NODE_NAMES
                 .matcher(script)
                 .results()
@@ -30,7 +30,8 @@ final class HandoverWarnings {
                 .toList();
     }
 
-    static boolean containsSrun(String script) {
+    /** Returns whether a batch script mentions {@code srun} outside of comments. */
+    public static boolean containsSrun(String script) {
         return SRUN.matcher(script).find();
     }
 

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.jobs;
+package org.fulcrum.runtime.lifecycle.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -15,6 +15,6 @@ class CheckpointTimesTest {
         Job job = new Job("j-a", "", "sh", 5, "ann", 0, epoch, 7, 0, 6, "")
                 .with(new Protection(intervalMillis, List.of()));
 
-        assertEquals(expected, ProtectedJobs.firstDelayMillis(job));
+        assertEquals(expected, CheckpointRule.firstDelayMillis(job));
     }
 }
