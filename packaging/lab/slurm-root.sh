@@ -5,8 +5,6 @@ set -euo pipefail
 
 readonly cache=/var/cache/fulcrum-slurm
 readonly packages=(slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge libmunge2 liblua5.1-0)
-root=$cache/root-$(cksum <<<"${packages[*]}" | cut -d ' ' -f 1)
-readonly root
 
 create() {
   local file name
@@ -24,6 +22,10 @@ create() {
   patchelf --set-rpath "$root/usr/lib/x86_64-linux-gnu/slurm-wlm" bin/{slurmctld,slurmd,slurmstepd}
   mv "$root.new" "$root"
 }
+
+# A change to the packages or to the steps gives a new directory.
+root=$cache/root-$(cksum <<<"${packages[*]} $(declare -f create)" | cut -d ' ' -f 1)
+readonly root
 
 umask 022
 mkdir -p "$cache"
