@@ -22,12 +22,14 @@ readonly logs=/var/log/fulcrum-lab # logs of labs that did not start
 readonly max_nodes=128
 readonly small_lab_nodes=16      # a larger lab saves processor time and entries of the ARP table
 readonly console_host=250        # last number of the address of consoles
-readonly namespace_seconds=60    # timeout for a node's namespaces and mounts
-readonly stall_seconds=60        # after this time without progress, a node does not join any more
-readonly join_seconds=900        # timeout until all runtimes see each other, even with progress
-readonly rejoin_seconds=150      # timeout until a node that was off is a member again
-readonly end_seconds=120         # timeout for killed processes to end; the kernel first frees their memory
 readonly clock_step_seconds=1000 # the clock of node N is N steps ahead, which reveals a clock copied by a move
+
+readonly slowdown=${FULCRUM_LAB_SLOWDOWN:-1}  # factor for the timeouts, for a lab inside an emulated machine
+readonly namespace_seconds=$((60 * slowdown)) # timeout for a node's namespaces and mounts
+readonly stall_seconds=$((60 * slowdown))     # after this time without progress, a node does not join any more
+readonly join_seconds=$((900 * slowdown))     # timeout until all runtimes see each other, even with progress
+readonly rejoin_seconds=$((150 * slowdown))   # timeout until a node that was off is a member again
+readonly end_seconds=$((120 * slowdown))      # timeout for killed processes to end; the kernel first frees their memory
 
 lab=${FULCRUM_LAB:-lab}
 automation=manual # a lab moves programs automatically only on request

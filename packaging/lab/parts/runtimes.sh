@@ -61,7 +61,7 @@ seen_by() { # NODE
     timeout 20 "$0" --name "$lab" exec "$1" -- "$state/$1/members.py" /run/fulcrum/fulcrum.sock
   else
     socket=/proc/$(init_of "$1")/root/run/fulcrum/fulcrum.sock
-    [ ! -S "$socket" ] || timeout 10 "$here/members.py" "$socket"
+    [ ! -S "$socket" ] || timeout $((10 * slowdown)) "$here/members.py" "$socket"
   fi
 }
 

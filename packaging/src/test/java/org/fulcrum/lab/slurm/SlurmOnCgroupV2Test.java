@@ -16,12 +16,13 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("runtime.slurm")
 class SlurmOnCgroupV2Test {
-    private static final Duration TIMEOUT = Duration.ofMinutes(20);
+    /** On a slow or busy host, the emulated machine needs more than 20 minutes. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(60);
 
     private static String script(Path repository) {
         return """
             set -eu
-            export FULCRUM_JAVA_HOME=%s FULCRUM_LAB_WARM_UP=no
+            export FULCRUM_JAVA_HOME=%s FULCRUM_LAB_WARM_UP=no FULCRUM_LAB_SLOWDOWN=5
             lab=%s/packaging/lab/lab.sh
             $lab up --slurm --nodes 2 2>/tmp/up || { cat /tmp/up; tail /var/log/fulcrum-lab/lab/*/*.log; exit 1; }
             install -d -m 777 /var/lib/fulcrum-lab/lab/job
@@ -43,10 +44,21 @@ class SlurmOnCgroupV2Test {
             """.formatted(System.getProperty("java.home"), repository);
     }
 
+    /** The first lab after a build creates these caches, which is far slower in the emulated machine. */
+    private static void createStartupCaches(Path repository) throws IOException {
+        Process training = new ProcessBuilder(
+                        repository.resolve("packaging/train.sh").toString(),
+                        System.getProperty("java.home") + "/bin/java",
+                        repository.resolve("runtime/target/fulcrum-runtime.jar").toString())
+                .start();
+        Lab.awaitResult(training, TIMEOUT).requireSuccess();
+    }
+
     @Test
     void jobMovesAndHibernatesWithinItsLimit() throws IOException {
         Path repository = Path.of(System.getProperty("fulcrum.test.repository", ""));
         String machine = repository.resolve("packaging/lab/vm.sh").toString();
+        createStartupCaches(repository);
         Path directory = Files.createTempDirectory(Path.of("/var/tmp"), "fulcrum-cgroup2");
         try {
             Files.writeString(directory.resolve("script"), script(repository));
