@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** Uses files that release 0.0 has stored, and a program that was built with its SDK. */
+@SecondTier
 @ToleratesLoad
 @Tag("lab")
 @Tag("runtime.node.requests")

@@ -33,7 +33,7 @@ import org.testfx.api.FxRobot;
 import org.testfx.framework.junit5.ApplicationExtension;
 import org.testfx.util.WaitForAsyncUtils;
 
-/** Writes pictures of every screen to target/pictures/screens, in both themes. */
+/** Writes pictures of every screen to target/pictures/screens. {@code --all} adds the dark theme and larger sizes. */
 @Tag("window")
 @ExtendWith({Display.class, ApplicationExtension.class})
 class PicturesWindowTest {
@@ -49,7 +49,7 @@ class PicturesWindowTest {
     @ParameterizedTest
     @MethodSource("sizes")
     void everyScreenFitsIntoTheWindow(int width, int height, FxRobot robot) throws TimeoutException {
-        for (Theme theme : Theme.values()) {
+        for (Theme theme : TestRun.quickOrFull(List.of(Theme.LIGHT), List.of(Theme.values()))) {
             String suffix = "-" + theme.lowerCaseName() + "-" + width + "x" + height + ".png";
             try (Shown small =
                     new Shown(new SampleOperator(new GeneratedCluster(12, 48)), theme, width, height, robot)) {

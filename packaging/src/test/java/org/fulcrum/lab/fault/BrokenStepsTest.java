@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Makes each step of a move throw, and kills the program at each step. The program has several threads. */
+@SecondTier
 @ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
@@ -93,7 +94,6 @@ class BrokenStepsTest {
         return TestRun.quickOrFull(List.of(HostFaultPoint.SOURCE_CAPTURED), List.of(HostFaultPoint.values()));
     }
 
-    @SecondTier
     @ParameterizedTest
     @MethodSource("stepsOnHosts")
     void programContinuesWhenStepThrowsOnHost(HostFaultPoint point) throws IOException {
@@ -141,7 +141,6 @@ class BrokenStepsTest {
         return TestRun.quickOrFull(List.of(FaultPoint.DEPART_RUNNING), List.of(FaultPoint.values()));
     }
 
-    @SecondTier
     @ParameterizedTest
     @MethodSource("stepsForKill")
     void parentGetsStatusOfKilledProgramWhileMoveStillWaits(FaultPoint point) throws IOException {
@@ -156,7 +155,6 @@ class BrokenStepsTest {
         }
     }
 
-    @SecondTier
     @Test
     void parentGetsStatusOfProgramThatIsKilledAtRandomMoment() throws Exception {
         Random random = new Random(TestRun.seed());

@@ -40,7 +40,7 @@ class MovedProgramsTest {
 
     /** The programs of the first tier. */
     private static final List<String> QUICK_PROGRAMS =
-            List.of("gzip", "python", "file-calls", "ipc-calls", "threads", "signals");
+            List.of("python", "file-calls", "ipc-calls", "threads", "signals");
 
     private final Semaphore freeSlots = new Semaphore(PROGRAMS_AT_A_TIME, true);
     private final RunComparison comparison;
