@@ -14,6 +14,7 @@
 
     <properties>
         <surefire.jit.options>-XX:TieredStopAtLevel=1</surefire.jit.options>
+        <waiting.jvms>3</waiting.jvms>
     </properties>
 
     <dependencies>
@@ -77,11 +78,11 @@
                     <execution>
                         <id>default-test</id>
                         <configuration>
-                            <excludedGroups>${left.out.tags},tolerates-load</excludedGroups>
+                            <excludedGroups>${left.out.tags},tolerates-load,mostly-waits</excludedGroups>
                         </configuration>
                     </execution>
                     <execution>
-                        <!-- Classes with @ToleratesLoad run two at a time, after all other classes. -->
+                        <!-- Classes with @ToleratesLoad run two at a time, after the classes that run alone. -->
                         <id>two-at-a-time</id>
                         <goals>
                             <goal>test</goal>
@@ -89,6 +90,18 @@
                         <configuration>
                             <excludedGroups>${left.out.tags},!tolerates-load</excludedGroups>
                             <forkCount>2</forkCount>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- Classes with @MostlyWaits run last. Maven reuses the numbers of their JVMs, and only the
+                             numbers 1 and 2 have a display. -->
+                        <id>mostly-waiting</id>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <excludedGroups>${left.out.tags},!mostly-waits</excludedGroups>
+                            <forkCount>${waiting.jvms}</forkCount>
                         </configuration>
                     </execution>
                 </executions>
@@ -118,4 +131,19 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- With cgroup v2, only one lab can have Slurm. -->
+            <id>cgroup-v2</id>
+            <activation>
+                <file>
+                    <exists>/sys/fs/cgroup/cgroup.controllers</exists>
+                </file>
+            </activation>
+            <properties>
+                <waiting.jvms>1</waiting.jvms>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -206,6 +206,7 @@ make_console_network() {
 
 enter() { # NODE CMD…
   local node=$1 init
+  local -a namespaces=(--mount --uts --ipc --net --pid --time)
   shift
   [ $# -eq 0 ] || [ "$1" != -- ] || shift
   [ $# -gt 0 ] || usage 2
@@ -217,17 +218,21 @@ enter() { # NODE CMD…
   fi
   if is_debian; then
     enter_systemd_group "$node" "$BASHPID" lab-commands
-    exec nsenter --target "$init" --mount --uts --ipc --net --pid --time --cgroup -- \
+    exec nsenter --target "$init" "${namespaces[@]}" --cgroup -- \
       /usr/bin/env -i -C /root HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin "TERM=${TERM:-dumb}" "$@" 9>&-
   fi
   export FULCRUM_LAB_MARK=$state PATH=$state/bin:$PATH
   unset FULCRUM_LAB
   # shellcheck source=/dev/null
   if has_slurm; then source "$state/slurm/environment"; fi
+  if has_cgroup_namespaces; then
+    enter_slurm_groups "$node" "$BASHPID"
+    namespaces+=(--cgroup)
+  fi
   if has_limits; then enter_groups "$node" "$$"; fi
   # nsenter changes the working directory. The command runs in the caller's directory, if the node has this directory.
   # shellcheck disable=SC2016
-  exec nsenter --target "$init" --mount --uts --ipc --net --pid --time -- \
+  exec nsenter --target "$init" "${namespaces[@]}" -- \
     sh -c 'cd "$0" 2>/dev/null || cd /; exec "$@"' "$PWD" "$@" 9>&-
 }
 

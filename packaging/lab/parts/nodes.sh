@@ -165,10 +165,15 @@ make_node() { # NODE NUMBER
 
 boot_node() { # NODE NUMBER
   local node=$1 number=$2 unshare_pid
+  local -a wrapper=()
+  if has_cgroup_namespaces; then
+    make_slurm_groups "$node"
+    wrapper=("$here/cgroup-namespace.sh" "$(slurm_groups_of "$node")")
+  fi
   # Because of --kill-child, the node ends when its unshare process ends.
   detach --fork --kill-child --mount-proc --pid --uts --ipc --mount --net \
     --time --monotonic $((number * clock_step_seconds)) --boottime $((number * clock_step_seconds)) \
-    -- "$here/node-init.sh" "$state/$node" "$node"
+    -- "${wrapper[@]}" "$here/node-init.sh" "$state/$node" "$node"
   unshare_pid=$!
   remember "$state/$node/unshare" "$unshare_pid"
   until_deadline "$namespace_seconds" test -e "$state/$node/ready" ||

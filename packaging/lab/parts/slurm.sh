@@ -3,11 +3,16 @@
 
 has_slurm() { [ -e "$state/slurm/environment" ]; }
 
-# Slurm names its control groups after the nodes, and all labs have the same names.
+# Slurm names its cgroups after the nodes, and all labs have the same node names. So each node gets a cgroup namespace.
+# This requires cgroup v1: slurmstepd enters the root cgroup to remove a job's cgroups, and cgroup v2 allows that only
+# for the machine's root cgroup.
+has_cgroup_namespaces() { has_slurm && [ ! -e /sys/fs/cgroup/cgroup.controllers ]; }
+
 require_room_for_slurm() {
   local other
   for other in "$labs"/*/slurm; do
-    [ ! -d "$other" ] || die 1 "only one lab can have Slurm; end the lab '$(basename "${other%/*}")' first"
+    [ ! -d "$other" ] || [ ! -e /sys/fs/cgroup/cgroup.controllers ] ||
+      die 1 "with cgroup v2, only one lab can have Slurm; end the lab '$(basename "${other%/*}")' first"
   done
   mkdir "$state/slurm"
 }
@@ -82,6 +87,27 @@ await_slurm() { # NODE
     die 1 "Slurm has not started on $1: $(tail -qn 2 "$state/$1"/slurm*.log)"
 }
 
+# Prints the root cgroups of a node's cgroup namespace. With cgroup v2, prints the cgroups of its Slurm daemons.
 slurm_groups_of() { # NODE
-  [ -z "$1" ] || ! has_slurm || find /sys/fs/cgroup -mindepth 2 -maxdepth 2 -type d -regex ".*/\(slurm_$1\|$1_slurmd\|$1_slurmstepd.scope\)"
+  [ -n "$1" ] && has_slurm || return 0
+  if has_cgroup_namespaces; then
+    printf '%s\n' /sys/fs/cgroup/{cpuacct,cpuset,devices,freezer,memory}/"fulcrum-$lab-$1"
+  else
+    printf '%s\n' /sys/fs/cgroup/system.slice/"$1"_{slurmd,slurmstepd.scope}
+  fi
+}
+
+make_slurm_groups() { # NODE
+  local group file
+  for group in $(slurm_groups_of "$1"); do
+    mkdir -p "$group"
+    # A new cpuset has no CPUs and no memory.
+    [[ $group == */cpuset/* ]] || continue
+    for file in cpuset.cpus cpuset.mems; do cat "${group%/*}/$file" >"$group/$file"; done
+  done
+}
+
+enter_slurm_groups() { # NODE PID
+  local group
+  for group in $(slurm_groups_of "$1"); do echo "$2" >"$group/cgroup.procs"; done
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Lets a lab test class run beside one other class with this annotation. The class must neither measure load nor have
- * tight time limits. All other lab classes run alone.
+ * tight time limits. A lab class with neither this annotation nor {@link MostlyWaits} runs alone.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -20,12 +20,14 @@ import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.testing.MostlyWaits;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Moves, stores and cancels the jobs of a full queue at random, and restarts the controller meanwhile. */
+@MostlyWaits
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
         disabledReason = "these tests read the files of cgroup v1")
@@ -92,19 +94,24 @@ class SlurmChaosTest extends SlurmSite {
 
     /** Fails if processes have been running for too long in a control group between two allocations. */
     private boolean checkOutside() {
-        try (Stream<Path> groups = Files.list(Path.of("/sys/fs/cgroup/freezer"))) {
-            Set<Path> outside = groups.filter(
-                            group -> group.getFileName().toString().startsWith("fulcrum-slurm-"))
-                    .filter(group -> !KernelFiles.read(group.resolve("cgroup.procs"))
-                                    .isEmpty()
-                            && KernelFiles.read(group.resolve("freezer.state")).startsWith("THAWED"))
-                    .collect(Collectors.toSet());
-            outsideSinceNanos.keySet().retainAll(outside);
-            outside.forEach(group -> assertTrue(
-                    System.nanoTime() - outsideSinceNanos.computeIfAbsent(group, _ -> System.nanoTime())
-                            < MAX_OUTSIDE.toNanos(),
-                    group::toString));
-            return true;
+        Set<Path> outside = Stream.of("n1", "n2", "n3", "n4")
+                .flatMap(SlurmChaosTest::freezerGroups)
+                .filter(group -> group.getFileName().toString().startsWith("fulcrum-slurm-"))
+                .filter(group -> !KernelFiles.read(group.resolve("cgroup.procs"))
+                                .isEmpty()
+                        && KernelFiles.read(group.resolve("freezer.state")).startsWith("THAWED"))
+                .collect(Collectors.toSet());
+        outsideSinceNanos.keySet().retainAll(outside);
+        outside.forEach(group -> assertTrue(
+                System.nanoTime() - outsideSinceNanos.computeIfAbsent(group, _ -> System.nanoTime())
+                        < MAX_OUTSIDE.toNanos(),
+                group::toString));
+        return true;
+    }
+
+    private static Stream<Path> freezerGroups(String node) {
+        try (Stream<Path> groups = Files.list(Path.of("/sys/fs/cgroup/freezer/fulcrum-t-slurm-chaos-" + node))) {
+            return groups.toList().stream();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

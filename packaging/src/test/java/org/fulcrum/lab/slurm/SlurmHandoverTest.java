@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.MostlyWaits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves running batch jobs of a real Slurm from n1 to n2. The controller is on n3. */
+@MostlyWaits
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
         disabledReason = "these tests read the files of cgroup v1")
@@ -143,7 +145,8 @@ class SlurmHandoverTest extends SlurmSite {
             run("scontrol update NodeName=n1 State=DRAIN Reason='new fans'");
             CompletableFuture<Lab.CommandResult> move = holdAt("SLURM_ALLOCATED", job);
             assertEquals(
-                    Long.toString(200L << 20), run("cat /sys/fs/cgroup/memory/fulcrum-slurm-*/memory.limit_in_bytes"));
+                    Long.toString(200L << 20),
+                    BatchJob.shell(lab, "n1", "cat /sys/fs/cgroup/memory/fulcrum-slurm-*/memory.limit_in_bytes"));
             new NodeRuntime(lab, "n1").setFaultPoint("JOB_SENT", "error");
             release();
 

@@ -16,6 +16,7 @@ import org.fulcrum.lab.MpiJob;
 import org.fulcrum.lab.mpi.MpiLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
+import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the lab with Slurm, and ranks that srun starts. */
+@ToleratesLoad
 @SecondTier
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
@@ -42,8 +44,11 @@ class SlurmLabTest {
 
     @AfterAll
     void downLeavesNoControlGroup() {
+        Path group = Path.of("/sys/fs/cgroup/freezer/fulcrum-t-slurm-n1");
+        boolean existed = Files.exists(group);
         lab.close();
-        assertFalse(Files.exists(Path.of("/sys/fs/cgroup/freezer/slurm_n1")));
+        assertTrue(existed);
+        assertFalse(Files.exists(group));
     }
 
     private String run(String script) {

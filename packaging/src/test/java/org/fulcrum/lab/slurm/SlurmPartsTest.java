@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.testing.MostlyWaits;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives jobs with a job network new allocations. */
+@MostlyWaits
 @Tag("runtime.job")
 @Tag("native-btl.part")
 class SlurmPartsTest extends SlurmSite {

@@ -77,14 +77,14 @@ abstract class SlurmSite {
     }
 
     @AfterEach
-    final void nothingIsLeftBehind() {
+    final void nothingIsLeftBehind() throws IOException {
         run("scancel -Q --name filler");
         awaitOutput("No reservations in the system", "n3", "scontrol show reservation");
         for (String node : List.of("n1", "n2")) {
-            awaitOutput(
-                    "",
-                    node,
-                    "pgrep -lu nobody; pgrep -l fulcrum-keeper; find /sys/fs/cgroup -maxdepth 2 -name 'fulcrum-slurm-*'");
+            awaitOutput("", node, "pgrep -lu nobody; pgrep -l fulcrum-keeper");
+        }
+        for (String node : Files.readAllLines(lab.stateDirectory().resolve("nodes"))) {
+            awaitOutput("", node, "find /sys/fs/cgroup -maxdepth 2 -name 'fulcrum-slurm-*'");
         }
         run("fulcrum undrain n1");
         awaitOutput("idle", "n3", "sinfo -h -o %t; squeue -h; ls " + lab.stateDirectory() + "/checkpoints/*");
