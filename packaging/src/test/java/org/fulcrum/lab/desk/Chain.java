@@ -19,13 +19,19 @@ import org.fulcrum.lab.Lab;
 final class Chain {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** Computes each line from the previous line. So a single wrong bit in memory changes all later lines. */
+    /**
+     * Computes each line from the previous line. So a single wrong bit in memory changes all later lines. Each line is
+     * computed 100 times, so that the program is busy and the test can still check its output quickly.
+     */
     private static final String PROGRAM = """
             import hashlib, os, time
+            def following(link):
+                for turn in range(200):
+                    link = hashlib.sha256(link).digest()
+                return link
             link, number = b"begin", 0
             while not os.path.exists("/tmp/enough"):
-                for turn in range(20000):
-                    link = hashlib.sha256(link).digest()
+                [link] = {following(link) for _ in range(100)}
                 number += 1
                 print(number, link.hex(), flush=True)
                 time.sleep(0.02)
@@ -90,7 +96,7 @@ final class Chain {
         byte[] link = "begin".getBytes(StandardCharsets.UTF_8);
         List<String> lines = new ArrayList<>();
         for (int number = 1; number <= length; number++) {
-            for (int turn = 0; turn < 20_000; turn++) {
+            for (int turn = 0; turn < 200; turn++) {
                 link = digest.digest(link);
             }
             lines.add(number + " " + HexFormat.of().formatHex(link));
