@@ -31,6 +31,9 @@ public final class ConsoleAtDesk implements AutoCloseable {
     ConsoleAtDesk(Lab lab, Path log, Optional<Path> certificate) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                // The second compiler and the default collector would take a CPU from the nodes.
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "--enable-native-access=ALL-UNNAMED",
                 "-Dkryo.unsafe=false",
                 "-Djava.awt.headless=true",
