@@ -1,101 +1,74 @@
 package org.fulcrum.runtime.job;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.function.Predicate;
 import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.platform.CapturedProcess;
 
 /**
- * A manager besides Fulcrum, such as a batch system, in the phases of one move on one node. The defaults describe a job
- * without such a manager.
+ * The steps that a feature adds to the phases of one move on one node. One object serves all phases of a build. The
+ * phases from {@link #afterKept} on get a new object, and a later runtime may repeat them.
  */
 public interface JobParticipant {
-    /** Takes no part. */
-    JobParticipant NONE = new JobParticipant() {};
+    /** Follows the start of a part, whose first process has not run anything of the job yet. */
+    default void afterStart(int firstPid) throws IOException {}
 
-    /** Returns whether the participant reports the job's end to its caller, so that the job needs no stub. */
-    default boolean standsInForJob() {
-        return false;
-    }
+    /** Precedes the first freeze at the old home. */
+    default void beforeFreeze() {}
 
-    /** Returns the participant's processes that have the job's output open, but write nothing once the job has left. */
-    default Set<Integer> standIns() {
-        return Set.of();
-    }
+    /** Precedes the commit at the old home. */
+    default void beforeCommit() {}
 
-    /** Returns whether the job gets the limits of its control groups again at its new home. */
-    default boolean keepsLimits() {
-        return false;
-    }
-
-    /** Returns the memory that the job may have at its new home; 0 for no limit. */
-    default long memoryLimitBytes() {
-        return 0;
-    }
-
-    /**
-     * Returns a process with the mounts that the participant has given the job at its first home, if these are not the
-     * node's.
-     */
-    default OptionalInt mountModel() {
-        return OptionalInt.empty();
-    }
-
-    /** Returns whether the participant creates a local file at each home of the job. */
-    default boolean provides(String path) {
-        return false;
-    }
-
-    /** Returns a test for the scratch directories that the participant has created for other jobs. */
-    default Predicate<String> directoriesOfOtherJobs() {
-        return _ -> false;
-    }
+    /** Refuses a new copy before any participant has prepared something. */
+    default void requireReady() throws IOException {}
 
     /** Prepares the process from which the keeper and all processes of the new copy descend. */
     default void beforeBuild(Agent ancestor) throws IOException {}
+
+    /** Follows the creation of the keeper. All processes of the new copy inherit its restrictions. */
+    default void confine(Agent ancestor, Agent keeper) throws IOException {}
+
+    /** Receives what the image knows about the other parts of the job. */
+    default void restoreRoutes(List<PartRoute> routes) {}
 
     /** Returns a captured process as it must be on this node. */
     default CapturedProcess adapt(CapturedProcess sent) {
         return sent;
     }
 
-    /**
-     * Follows the last process of the new copy, which is still frozen. Gets the keeper, and then the guard of a
-     * protected job.
-     */
+    /** Returns the process that this participant has started beside the keeper. */
+    default OptionalInt helperPid() {
+        return OptionalInt.empty();
+    }
+
+    /** Follows the last process of the frozen new copy. Gets the keeper, and then each {@link #helperPid}. */
     default void afterBuild(int helperPid) throws IOException {}
 
-    /**
-     * Returns whether the participant may end a job in order to start it again. The node must then confirm the end of a
-     * protected job.
-     */
-    default boolean mayRestartJob() {
-        return false;
+    /** Precedes the record that marks the new copy as prepared. */
+    default void beforePrepared() throws IOException {}
+
+    /** Opens a descriptor from which the keeper reads its deadline. At most one participant may have a deadline. */
+    default OptionalInt openDeadline() {
+        return OptionalInt.empty();
     }
 
-    /**
-     * Returns whether the last bytes of a file before an offset are the participant's own output, which a rollback may
-     * remove.
-     */
-    default boolean hasWrittenLast(UserAgent agent, String path, long end) {
-        return false;
-    }
+    /** Precedes the resume of the old copy, if the job stays. */
+    default void afterKept(List<ProcessId> processes) throws IOException {}
 
-    /**
-     * A program of the participant that starts tasks on other nodes, and the script that replaces it in a job network.
-     */
-    record TaskStarter(Path program, String name, String script) {}
+    /** Precedes the resume of the new copy. */
+    default void afterArrival(List<ProcessId> processes) throws IOException {}
 
-    /** Returns the program that a part must not use itself. */
-    default Optional<TaskStarter> taskStarter() throws IOException {
-        return Optional.empty();
-    }
+    /** Follows the resume of either copy. */
+    default void afterResume() {}
 
-    /** Follows the start of a part, whose first process has not run anything of the job yet. */
-    default void afterStart(int firstPid) throws IOException {}
+    /** Follows the job's departure, while the old copy still collects signals. */
+    default void afterDeparture() {}
+
+    /** Precedes the end of the old copy. */
+    default void beforeDrop(List<ProcessId> processes) {}
+
+    /** Follows the end of a new copy that has never run. */
+    default void afterDiscard() {}
 }

@@ -19,7 +19,7 @@ import org.fulcrum.runtime.platform.Vma;
  * @param relayPrefix start of the ids of new relays
  * @param link the job network of a part
  * @param ownsMailbox tests whether a mapping of a process is its own mailbox
- * @param standIns searches for the {@link JobParticipant#standIns}
+ * @param standIns searches for the {@link BatchSystem#standIns}
  * @param staysOnNode whether the job continues on this node, and needs its image only after a crash
  * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
  */

@@ -49,7 +49,7 @@ public final class JobBuilder implements AutoCloseable {
     private final Place place;
     private final Job job;
     private final JobUser user;
-    private final JobParticipant participant;
+    private final List<JobParticipant> participants;
     private final Map<Integer, StagedMemory> memories = new HashMap<>();
     private final Map<ProcessId, byte[]> bodyOffers = new HashMap<>();
     private @Nullable EarlyProcesses early;
@@ -83,12 +83,6 @@ public final class JobBuilder implements AutoCloseable {
 
     /** Follows the steps of the building. */
     public interface Observer {
-        /** The description is read, and nothing is built from it yet. */
-        default void described(JobImage image) {}
-
-        /** Follows the creation of a keeper that {@link Staging} lacks. All processes inherit its restrictions. */
-        default void confine(Agent keeper) throws IOException {}
-
         /** The keeper exists, and no other process of the image yet. */
         default void keeperCreated(ProcessId keeper) {}
 
@@ -116,11 +110,11 @@ public final class JobBuilder implements AutoCloseable {
             ProcessId keeper, ProcessId first, List<FrozenCopy.Locks> locks, Map<ProcessId, byte[]> bodyOffers) {}
 
     /** Prepares the building. */
-    public JobBuilder(Place place, Job job, JobUser user, JobParticipant participant) {
+    public JobBuilder(Place place, Job job, JobUser user, List<JobParticipant> participants) {
         this.place = place;
         this.job = job;
         this.user = user;
-        this.participant = participant;
+        this.participants = participants;
     }
 
     /** Reads all entries of an image. */
@@ -130,7 +124,7 @@ public final class JobBuilder implements AutoCloseable {
             throw new IOException(
                     "this node has other scratch directories; give run.scratch the same value on all nodes");
         }
-        observer.described(image);
+        participants.forEach(each -> each.restoreRoutes(image.routes()));
         Staging staging = source.stagingFor(image);
         early = staging.processes().orElse(null);
         memories.putAll(staging.memories());
@@ -140,7 +134,9 @@ public final class JobBuilder implements AutoCloseable {
                         if (place.isInPlace()) {
                             shareSystemV(keeper);
                         }
-                        observer.confine(keeper);
+                        for (JobParticipant participant : participants) {
+                            participant.confine(place.root, keeper);
+                        }
                     });
         }
         NewFamily processes = new NewFamily(early, memories, image, user);
@@ -165,9 +161,19 @@ public final class JobBuilder implements AutoCloseable {
             observer.filesCreated();
             List<FrozenCopy.Locks> locks = readMembers(reader, image, processes, files);
             files.seal();
-            participant.afterBuild(keeper.pid());
+            for (JobParticipant participant : participants) {
+                participant.afterBuild(keeper.pid());
+            }
             return new Built(keeper, first, locks, bodyOffers);
         }
+    }
+
+    private CapturedProcess adapt(CapturedProcess sent) {
+        CapturedProcess adapted = sent;
+        for (JobParticipant participant : participants) {
+            adapted = participant.adapt(adapted);
+        }
+        return adapted;
     }
 
     private void shareSystemV(Agent keeper) {
@@ -201,7 +207,7 @@ public final class JobBuilder implements AutoCloseable {
         Map<Integer, CompletableFuture<?>> completions = new HashMap<>();
         try (MemberWorkers workers = new MemberWorkers()) {
             for (JobImage.Member member : image.members()) {
-                CapturedProcess captured = participant.adapt(
+                CapturedProcess captured = adapt(
                         ImageCodec.capturedProcess(new FrameReader(reader.readRecord(Entries.process(member.pid())))));
                 ProcessId id = ProcessId.of(processes.agent(member.pid()).localPid());
                 Supplier<NewMember> filled = readMemory(

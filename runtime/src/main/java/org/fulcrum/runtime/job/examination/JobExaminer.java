@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartLink;
@@ -36,7 +36,7 @@ public final class JobExaminer implements AutoCloseable {
 
     private final Node node;
     private final Job job;
-    private final JobParticipant participant;
+    private final BatchSystem batchSystem;
     private final boolean nohup;
     private final FileTarget target;
 
@@ -68,11 +68,11 @@ public final class JobExaminer implements AutoCloseable {
             boolean isFirstHome) {}
 
     /** Starts the agents. With {@code nohup}, the job loses the streams of its caller. */
-    public JobExaminer(Node node, Job job, JobParticipant participant, boolean nohup, FileTarget target)
+    public JobExaminer(Node node, Job job, BatchSystem batchSystem, boolean nohup, FileTarget target)
             throws IOException {
         this.node = node;
         this.job = job;
-        this.participant = participant;
+        this.batchSystem = batchSystem;
         this.nohup = nohup;
         this.target = target;
         JobUser user = MemberChecks.userOf(job.firstPid());
@@ -81,8 +81,8 @@ public final class JobExaminer implements AutoCloseable {
         }
         ownMountsPid = job.keeperPid() != 0
                 ? job.keeperPid()
-                : participant.mountModel().orElse(0);
-        hasOwnDirectories = !node.isFirstHome() || participant.mountModel().isPresent();
+                : batchSystem.mountModel().orElse(0);
+        hasOwnDirectories = !node.isFirstHome() || batchSystem.mountModel().isPresent();
         root = Agent.start(node.programs());
         try {
             agent = new UserAgent(
@@ -93,9 +93,9 @@ public final class JobExaminer implements AutoCloseable {
             root.close();
             throw e;
         }
-        sources = new FileSources(agent, node.hashes(), target, participant::provides);
+        sources = new FileSources(agent, node.hashes(), target, batchSystem::provides);
         scratch =
-                new JobScratch(job, hasOwnDirectories, agent, node.neighbours(), participant.directoriesOfOtherJobs());
+                new JobScratch(job, hasOwnDirectories, agent, node.neighbours(), batchSystem.directoriesOfOtherJobs());
     }
 
     private Optional<Integer> caretakerPid() {
@@ -133,7 +133,7 @@ public final class JobExaminer implements AutoCloseable {
                 (pid, mapping) -> node.mailboxes()
                         .filter(all -> new JobMailboxes(all, agent.user()).isOwn(pid, mapping))
                         .isPresent(),
-                participant::standIns,
+                batchSystem::standIns,
                 target.staysOnNode(),
                 isFrozen);
         JobInventory inventory = JobInventory.of(members, scope, relays, root);
@@ -144,7 +144,7 @@ public final class JobExaminer implements AutoCloseable {
                 containers.add(new ContainerFiles(root, agent.user(), found));
                 containers.getLast().list();
             }
-            if (!participant.keepsLimits()) {
+            if (!batchSystem.keepsLimits()) {
                 NodeTies.checkControlGroups(root, members, inventory.findings());
             }
             long sinceMillis = node.isFirstHome() ? job.startedMillis() - START_TOLERANCE_MILLIS : 0;
@@ -200,7 +200,7 @@ public final class JobExaminer implements AutoCloseable {
                         inventory,
                         hostNames,
                         job.startedMillis() - START_TOLERANCE_MILLIS,
-                        !participant.standsInForJob())
+                        !batchSystem.standsInForJob())
                 .check(found.scratch());
         IdentityChecks.checkKeys(agent, inventory.findings());
     }

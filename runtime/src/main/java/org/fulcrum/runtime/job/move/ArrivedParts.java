@@ -44,16 +44,18 @@ final class ArrivedParts implements AutoCloseable {
     }
 
     /** Creates the processes that receive memory. The rounds may take any time. */
-    void stage(JobMessage.Stage stage, Agent root, Handover handover, MemoryPromises.Promise promise)
+    void stage(
+            JobMessage.Stage stage,
+            Agent root,
+            Handover handover,
+            JobParticipants participants,
+            MemoryPromises.Promise promise)
             throws IOException {
         if (early.isPresent()) {
             throw new IOException("received a message that does not belong to this step of a move");
         }
         EarlyProcesses processes = new EarlyProcesses(
-                root,
-                stage.family(),
-                stage.clocks(),
-                keeper -> context.protection().confine(root, keeper, handover.record()));
+                root, stage.family(), stage.clocks(), keeper -> participants.run(each -> each.confine(root, keeper)));
         early = Optional.of(processes);
         handover.claim(ProcessId.of(processes.keeperPid()));
         StreamServer server = context.moves().server();

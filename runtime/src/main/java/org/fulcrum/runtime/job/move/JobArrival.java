@@ -5,13 +5,13 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.guest.MemoryPromises;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.image.ImageFormat;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -31,13 +31,13 @@ public final class JobArrival implements AutoCloseable {
     private final MoveRecords records;
     private final JobLink link;
     private final JobMessage.Offer offer;
-    private final JobParticipant participant;
     private final FileAnswers answers;
     private final ArrivedParts parts;
     private final CompletableFuture<FrameStream> pages = new CompletableFuture<>();
     private final List<MemoryPromises.Promise> promises = new ArrayList<>();
     private @Nullable Agent root;
     private @Nullable Handover handover;
+    private @Nullable JobParticipants participants;
 
     /** Prepares the answer to the first offer of a connection. */
     public JobArrival(
@@ -47,7 +47,6 @@ public final class JobArrival implements AutoCloseable {
         this.records = records;
         this.link = link;
         this.offer = offer;
-        participant = context.home().participantOf(offer.job());
         answers = new FileAnswers(context, offer.user(), () -> root().fork(0, 0, SIGCHLD));
         parts = new ArrivedParts(context, link);
     }
@@ -61,7 +60,8 @@ public final class JobArrival implements AutoCloseable {
             switch (link.receive(JobMessage.class)) {
                 case JobMessage.Offer again -> continues = admit(again, List.of());
                 case JobMessage.Begin begin -> begin(begin);
-                case JobMessage.Stage stage -> parts.stage(stage, root(), begun(), promises.getLast());
+                case JobMessage.Stage stage ->
+                    parts.stage(stage, root(), begun(), Objects.requireNonNull(participants), promises.getLast());
                 case JobMessage.StageMemory memory -> {
                     Handover unusedBegun = begun();
                     parts.stage(memory, answers.agent());
@@ -125,7 +125,8 @@ public final class JobArrival implements AutoCloseable {
                 begin.terms(),
                 MoveRecord.Copy.of(ProcessId.NONE, List.of()),
                 ""));
-        context.prepareAncestor(root(), handover.record(), participant);
+        participants = JobParticipants.of(context, handover.record());
+        participants.prepareAncestor(root());
         StreamServer server = context.moves().server();
         link.send(new JobMessage.Begun(server.issueToken(
                 Frames.PURPOSE_PAGES, server.holderAt(link.stream()), JobLink.STEP_TIMEOUT_MILLIS, pages::complete)));
@@ -143,7 +144,7 @@ public final class JobArrival implements AutoCloseable {
             parts.closeFiles();
             image.reportFiles();
         };
-        new NewCopy(context, records, root(), begun, participant)
+        new NewCopy(context, records, root(), begun, Objects.requireNonNull(participants))
                 .build(image, parts.takeFor(build, begun.record().moveId()), afterFiles, () -> {});
         JobHandover oldHome =
                 link.ask(new JobMessage.Done(), JobMessage.Report.class).state();

@@ -1,9 +1,5 @@
 package org.fulcrum.runtime.job.move;
 
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNET;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUTS;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -17,7 +13,6 @@ import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
@@ -98,22 +93,6 @@ public record JobContext(
         return networks.ofRunning(job.id()).filter(network -> network.job().epoch() == job.epoch());
     }
 
-    /** Prepares the agent from which a new copy descends. The record of the move must exist. */
-    void prepareAncestor(Agent root, MoveRecord record, JobParticipant participant) throws IOException {
-        if (record.job().hasPeers()) {
-            parts.get().requireOpenPort();
-        }
-        participant.beforeBuild(root);
-        if (record.job().isPart()) {
-            root.enter(
-                    networks.create(record.job(), record.user(), record.moveId(), participant)
-                            .namespace()
-                            .caretaker()
-                            .pid(),
-                    CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWNS);
-        }
-    }
-
     JobMailboxes mailboxesOf(MoveRecord record) {
         return new JobMailboxes(moves.mailboxes(), record.user());
     }
@@ -135,7 +114,7 @@ public record JobContext(
 
     /** Returns whether the job's first process on this node has become a stub, which may have ended since. */
     public boolean hasStub(MoveRecord record) {
-        return record.leavesFirstHome() && !home.participantOf(record.job()).standsInForJob();
+        return record.leavesFirstHome() && !home.batchSystemOf(record.job()).standsInForJob();
     }
 
     /** Returns the checkpoint directory. */
@@ -166,9 +145,5 @@ public record JobContext(
 
     void reached(JobFaultPoint point) {
         moves.faults().reached(point);
-    }
-
-    JobProtection protection() {
-        return new JobProtection(this);
     }
 }

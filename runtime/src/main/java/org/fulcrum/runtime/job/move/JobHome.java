@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.remotestart.JobOwner;
 import org.fulcrum.runtime.remotestart.JobTicket;
@@ -34,8 +34,8 @@ public interface JobHome {
     /** Returns why this node does not accept a job: its availability, {@code run.accept}, or the job's user. */
     Optional<String> refusal(Job job);
 
-    /** Returns the other manager of a job, for one move. */
-    JobParticipant participantOf(Job job);
+    /** Returns the batch system of a job, for one move. */
+    BatchSystem batchSystemOf(Job job);
 
     /** Returns the checkpoint directory, if this node has one. */
     Optional<JobStore> store();

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenJob;
@@ -105,7 +106,7 @@ public final class JobMove {
             progress.failIfCancelled();
             progress.phase(MovePhase.BUILD);
             destination.begin(handover, preflight, progress);
-            context.protection().beforeStop(job);
+            JobParticipants.of(context, handover.record()).run(JobParticipant::beforeFreeze);
             List<Reason> blockers = freezeUntilSteady(handover);
             if (!blockers.isEmpty()) {
                 return new MoveResult.Refused(blockers);
@@ -205,7 +206,7 @@ public final class JobMove {
             context.keptFiles().keep(handover.record().image(), found);
         }
         progress.beginCommit();
-        context.protection().beforeCommit(job);
+        JobParticipants.of(context, handover.record()).run(JobParticipant::beforeCommit);
         LateSignals.noteCapture(handover.copy(), freeze.members(), found.inventory());
         freeze.leaveWaiting();
         handover.succeed(

@@ -97,7 +97,7 @@ final class JobPrecopy implements AutoCloseable {
                         .filter(pid -> isWanted.test(pid) && !preflight.heirs().contains(pid))
                         .toList(),
                 timing);
-        UnaryOperator<RunningProcess> guarded = context.protection().stopsOf(job);
+        UnaryOperator<RunningProcess> guarded = JobProtection.stopsOf(context, job);
         Map<Integer, RunningProcess> processes = new LinkedHashMap<>();
         for (int pid : ProcFs.parentsFirst(Set.copyOf(large))) {
             processes.put(

@@ -13,9 +13,9 @@ import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFindings;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenJob;
 import org.fulcrum.runtime.job.examination.Examination;
@@ -63,7 +63,7 @@ public final class JobPreflight implements AutoCloseable {
     private final Job job;
     private final JobMoves.Options options;
     private final Optional<JobDestination> target;
-    private final JobParticipant participant;
+    private final BatchSystem batchSystem;
     private final JobExaminer examiner;
     private final WatchedThread thread;
     private long largeFileBytes;
@@ -80,7 +80,7 @@ public final class JobPreflight implements AutoCloseable {
             throw new IOException(
                     "an earlier access to its files has not ended; check the servers of its file systems, and try again");
         }
-        participant = context.home().participantOf(job);
+        batchSystem = context.home().batchSystemOf(job);
         List<String> scratch = context.home().scratchDirectories();
         examiner = new JobExaminer(
                 new JobExaminer.Node(
@@ -93,7 +93,7 @@ public final class JobPreflight implements AutoCloseable {
                         context.networkOf(job).map(network -> network),
                         context.neighbours().sharesScratch(job)),
                 job,
-                participant,
+                batchSystem,
                 options.nohup(),
                 target.isPresent() ? target.get() : FileTarget.unknown(scratch));
         thread = new WatchedThread(
@@ -247,7 +247,7 @@ public final class JobPreflight implements AutoCloseable {
     /** Returns a blocker if the copy of a captured job would exceed the job's limit. */
     Optional<Reason> memoryBlocker(FrozenJob frozen) {
         return sharing.blocker(
-                frozen.memoryBytes() + frozen.examination().fileBytes(true), participant.memoryLimitBytes());
+                frozen.memoryBytes() + frozen.examination().fileBytes(true), batchSystem.memoryLimitBytes());
     }
 
     /** Returns the size of the files that can be copied while the job runs, at the last {@link #verdict}. */

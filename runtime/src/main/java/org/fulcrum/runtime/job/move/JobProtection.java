@@ -20,11 +20,12 @@ import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.precopy.RunningProcess;
 
 /** The steps that a protected job adds to its moves. They do nothing for other jobs. */
-public record JobProtection(JobContext context) {
+public record JobProtection(JobContext context, MoveRecord move) implements JobParticipant {
     private static final List<String> KERNEL_DIRECTORIES = List.of("/dev", "/proc", "/sys");
 
     /** A job from storage keeps the directory of its image. Any other job gets a directory without a checkpoint. */
@@ -33,30 +34,30 @@ public record JobProtection(JobContext context) {
     }
 
     /** Gives the keeper of a new copy its filter and its guard. */
-    void confine(Agent root, Agent keeper, MoveRecord arrival) throws IOException {
-        if (arrival.job().isProtected()) {
+    @Override
+    public void confine(Agent root, Agent keeper) throws IOException {
+        if (move.job().isProtected()) {
             ImageLease lease = new ImageLease(
-                    arrival.image().isEmpty() ? ImageLease.Stage.WITHDRAWN : ImageLease.Stage.RESUMED,
-                    arrival.moveId(),
+                    move.image().isEmpty() ? ImageLease.Stage.WITHDRAWN : ImageLease.Stage.RESUMED,
+                    move.moveId(),
                     context.self());
             context.guards()
                     .start(
                             root,
                             keeper,
-                            new Guards.Owner(arrival.job(), arrival.user(), arrival.moveId(), imageOf(arrival)),
-                            settings(arrival, lease));
+                            new Guards.Owner(move.job(), move.user(), move.moveId(), imageOf(move)),
+                            settings(lease));
         }
     }
 
-    private Guard.Settings settings(MoveRecord arrival, ImageLease lease) throws JobRefused {
+    private Guard.Settings settings(ImageLease lease) throws JobRefused {
         JobStore store = context.store();
         List<String> ignored = Stream.of(
-                        KERNEL_DIRECTORIES,
-                        arrival.job().protection().getFirst().exceptions())
+                        KERNEL_DIRECTORIES, move.job().protection().getFirst().exceptions())
                 .flatMap(List::stream)
                 .toList();
         return new Guard.Settings(
-                store.directory() + "/" + imageOf(arrival),
+                store.directory() + "/" + imageOf(move),
                 lease.fileName(),
                 store.rules().lease().toMillis(),
                 store.rules().copyLimitBytes(),
@@ -67,59 +68,55 @@ public record JobProtection(JobContext context) {
      * The image has the files of the job's private directories. A scratch directory that nodes share needs the undo
      * log.
      */
-    private void watch(Guard guard, MoveRecord arrival) {
-        arrival.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
-        arrival.copy().inPlace().forEach(facts -> facts.scratchDirectories().forEach(guard::ignore));
-        if (context.home().participantOf(arrival.job()).mayRestartJob()) {
+    private void watch(Guard guard) {
+        move.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
+        move.copy().inPlace().forEach(facts -> facts.scratchDirectories().forEach(guard::ignore));
+        if (context.home().batchSystemOf(move.job()).mayRestartJob()) {
             guard.deferEnd();
         }
-        guard.watch(arrival.job().firstPid());
+        guard.watch(move.job().firstPid());
     }
 
-    /** Lets the participant treat the guard of a new copy like its keeper. */
-    void afterBuild(MoveRecord arrival, JobParticipant participant) throws IOException {
-        Optional<GuardRecord> record = context.guards().ofMove(arrival.moveId());
-        if (record.isPresent()) {
-            participant.afterBuild(record.get().guard().pid());
-        }
+    @Override
+    public OptionalInt helperPid() {
+        return context.guards().ofMove(move.moveId()).stream()
+                .mapToInt(record -> record.guard().pid())
+                .findFirst();
     }
 
-    /** Returns a descriptor of the runtime from which the keeper of a new copy reads its deadline. */
-    OptionalInt openDeadline(MoveRecord arrival) {
-        return context.guards().ofMove(arrival.moveId()).stream()
+    @Override
+    public OptionalInt openDeadline() {
+        return context.guards().ofMove(move.moveId()).stream()
                 .mapToInt(record -> context.guards().connect(record).openDeadline())
                 .findFirst();
     }
 
     /** Creates what the guard of a new copy needs in the checkpoint directory. */
-    void prepareDirectory(MoveRecord arrival) throws IOException {
-        if (arrival.job().isProtected() && arrival.image().isEmpty()) {
-            try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
-                ImageDirectory directory = context.store().open(agent, imageOf(arrival));
-                directory.create(new ImageLease(ImageLease.Stage.WITHDRAWN, arrival.moveId(), context.self()));
+    @Override
+    public void beforePrepared() throws IOException {
+        if (move.job().isProtected() && move.image().isEmpty()) {
+            try (UserAgent agent = context.agentOf(move.user(), 0)) {
+                ImageDirectory directory = context.store().open(agent, imageOf(move));
+                directory.create(new ImageLease(ImageLease.Stage.WITHDRAWN, move.moveId(), context.self()));
                 directory.checkpointFiles().createLogDirectory();
             }
         }
     }
 
-    /**
-     * Must precede the first step of a new copy. Kills a copy whose lease another node has taken. The call may be
-     * repeated.
-     */
-    void begin(MoveRecord arrival) throws IOException {
-        GuardRecord record = context.guards().ofMove(arrival.moveId()).orElse(null);
+    /** Kills a copy whose lease another node has taken. */
+    @Override
+    public void afterArrival(List<ProcessId> processes) throws IOException {
+        GuardRecord record = context.guards().ofMove(move.moveId()).orElse(null);
         if (record == null) {
             return;
         }
         Guard guard = context.guards().connect(record);
         try {
-            watch(guard, arrival);
-            if (!arrival.image().isEmpty()
+            watch(guard);
+            if (!move.image().isEmpty()
                     && guard.state().equals(new Guard.State(false, ""))
-                    && !(guard.beginLog(
-                                    CheckpointFiles.firstNumberIn(arrival.job().epoch()))
-                            && guard.protect())) {
-                context.guards().noteCheckpoint(arrival.moveId(), 0, 0); // so the next checkpoint begins at once
+                    && !(guard.beginLog(CheckpointFiles.firstNumberIn(move.job().epoch())) && guard.protect())) {
+                context.guards().noteCheckpoint(move.moveId(), 0, 0); // so the next checkpoint begins at once
             }
         } catch (IllegalStateException ended) {
             record.keeper().signal(SIGKILL);
@@ -128,49 +125,51 @@ public record JobProtection(JobContext context) {
     }
 
     /** Lets the runtime stop the processes of a job. */
-    void beforeStop(Job job) {
-        context.guards().of(job).ifPresent(Guard::pauseTracing);
+    @Override
+    public void beforeFreeze() {
+        context.guards().of(move.job()).ifPresent(Guard::pauseTracing);
     }
 
     /** Returns a wrapper for the processes of a running job. The guard traces nothing while one of them is stopped. */
-    UnaryOperator<RunningProcess> stopsOf(Job job) {
+    static UnaryOperator<RunningProcess> stopsOf(JobContext context, Job job) {
         return context.guards()
                 .of(job)
                 .<UnaryOperator<RunningProcess>>map(guard -> new SharedTracing(guard)::wrap)
                 .orElse(UnaryOperator.identity());
     }
 
-    /** Follows each resume of a job. */
-    void afterStop(Job job) {
+    @Override
+    public void afterResume() {
         try {
-            context.guards().of(job).ifPresent(Guard::resumeTracing);
+            context.guards().of(move.job()).ifPresent(Guard::resumeTracing);
         } catch (IllegalStateException ended) {
             // The next guard traces the job.
         }
     }
 
     /** Precedes the commit of a move. Otherwise, the job could also restart from its checkpoint. */
-    void beforeCommit(Job job) {
-        context.guards().of(job).ifPresent(guard -> guard.withdraw("a move of the job has failed"));
+    @Override
+    public void beforeCommit() {
+        context.guards().of(move.job()).ifPresent(guard -> guard.withdraw("a move of the job has failed"));
     }
 
     /** Gives a running job a new guard. Its log begins with the next checkpoint. */
-    public void replaceGuard(MoveRecord arrival, GuardRecord record) throws IOException {
+    public void replaceGuard(GuardRecord record) throws IOException {
         try (Agent root = Agent.start(context.programs());
-                UserAgent agent = context.agentOf(arrival.user(), 0)) {
+                UserAgent agent = context.agentOf(move.user(), 0)) {
             Optional<ImageLease> lease = context.store()
                     .open(agent, record.image())
                     .lease()
-                    .filter(found -> found.move().equals(arrival.moveId()));
+                    .filter(found -> found.move().equals(move.moveId()));
             if (lease.isEmpty()) {
                 record.keeper().signal(SIGKILL);
                 return;
             }
-            context.guards().replace(root, arrival.user(), record, settings(arrival, lease.get()));
+            context.guards().replace(root, move.user(), record, settings(lease.get()));
         }
-        context.guards().of(arrival.job()).ifPresent(guard -> {
+        context.guards().of(move.job()).ifPresent(guard -> {
             guard.withdraw("its guard was killed");
-            watch(guard, arrival);
+            watch(guard);
             guard.resumeTracing();
         });
     }

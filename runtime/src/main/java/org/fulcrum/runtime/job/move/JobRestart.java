@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.protection.RemovedFiles;
@@ -100,14 +100,14 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
             CheckpointFiles files, CheckpointFiles.Crash crash, boolean acceptsChangedFiles, Rollback.Observer observer)
             throws IOException {
         long firstLog = label.checkpoint().getFirst().firstLog();
-        JobParticipant participant = context.home().participantOf(label.job());
+        BatchSystem batchSystem = context.home().batchSystemOf(label.job());
         Rollback.Options options = new Rollback.Options(
                 stopMillis(crash),
                 path -> FileCalls.mayBeStale(agent, path),
                 crash.isNodeOff(),
                 acceptsChangedFiles,
                 Duration.ofMillis(label.checkpoint().getFirst().leaseMillis()),
-                (path, end) -> participant.hasWrittenLast(agent, path, end));
+                (path, end) -> batchSystem.hasWrittenLast(agent, path, end));
         String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
         try (Rollback rollback = new Rollback(agent, files.logDirectory(), firstLog, options, observer)) {
             RollbackNotes notes = rollback.undo(

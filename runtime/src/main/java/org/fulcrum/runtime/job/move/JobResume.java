@@ -22,7 +22,6 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
@@ -171,18 +170,18 @@ public final class JobResume {
             NumberedCodec.decode(FileVersions.class, reader.readRecord(FileVersions.ENTRY))
                     .check(agent, options.acceptsChangedFiles(), inode -> recreated.contains(Long.toString(inode)))
                     .forEach(warnings::add);
-            JobParticipant participant = context.home().participantOf(label.job());
-            context.prepareAncestor(root, handover.record(), participant);
+            JobParticipants participants = JobParticipants.of(context, handover.record());
+            participants.prepareAncestor(root);
             EarlyProcesses.Confinement confinement = keeper -> {
                 handover.claim(ProcessId.of(keeper.localPid()));
-                context.protection().confine(root, keeper, handover.record());
+                participants.run(each -> each.confine(root, keeper));
             };
             try (PageFileReader pages = new PageFileReader(
                     label,
                     reader,
                     new PageFileReader.Place(
                             root, confinement, agent, context.store().open(agent, entry.name()), observer))) {
-                new NewCopy(context, records, root, handover, participant)
+                new NewCopy(context, records, root, handover, participants)
                         .build(reader, pages, pages::closeCopies, () -> beginCommit(progress));
             }
             context.guards().noteCheckpoint(handover.record().moveId(), label.storedMillis(), label.fileBytes());

@@ -9,10 +9,10 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.TcpSockets;
 import org.fulcrum.runtime.job.caller.Stub;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
-import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -29,28 +29,24 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
         switch (record.state()) {
             case KEPT -> {
                 dropNewPumps();
-                context.mailboxesOf(record).unseal(copy.processes());
-                openNetwork(context.networkOf(record.job()));
+                List<ProcessId> processes = copy.processes();
+                participants().run(each -> each.afterKept(processes));
                 copy.resume(context.deputies()::resume);
-                context.protection().afterStop(record.job());
+                participants().run(JobParticipant::afterResume);
             }
             case RUNNING -> run();
             case LEFT -> leave();
             case DISCARDED -> {
                 dropNewPumps();
                 dropKeeper(Optional.of(record));
-                context.networks().ofMove(record.moveId()).ifPresent(context.networks()::remove);
+                participants().run(JobParticipant::afterDiscard);
             }
             default -> throw new IllegalStateException("the move has not ended");
         }
     }
 
-    private void openNetwork(Optional<PartNetwork> network) throws IOException {
-        if (network.isPresent()) {
-            network.get().open();
-            context.parts().get().connect(network.get());
-            network.get().wake(copy.processes().stream().map(ProcessId::pid).toList());
-        }
+    private JobParticipants participants() {
+        return JobParticipants.of(context, record);
     }
 
     private void dropNewPumps() {
@@ -60,13 +56,10 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
     private void run() throws IOException {
         context.reached(JobFaultPoint.JOB_RUNNING);
         context.home().arrived(record.job());
-        context.mailboxesOf(record).show(copy.processes());
-        Optional<PartNetwork> network = context.networks().ofMove(record.moveId());
-        network.ifPresent(created -> created.begin(record.job()));
-        openNetwork(network);
-        context.protection().begin(record);
+        List<ProcessId> processes = copy.processes();
+        participants().run(each -> each.afterArrival(processes));
         copy.resume(context.deputies()::resume);
-        context.protection().afterStop(record.job());
+        participants().run(JobParticipant::afterResume);
         for (int pid : context.home().members(record.job())) {
             try {
                 ProcessKey unusedKey =
@@ -84,7 +77,7 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
                 .drop(pump -> pump.isAtJob()
                         && pump.jobId().equals(record.job().id())
                         && pump.process().isAlive());
-        context.networkOf(record.job()).ifPresent(context.networks()::remove);
+        participants().run(JobParticipant::afterDeparture);
         LateSignals signals = new LateSignals(context);
         List<JobMessage.MemberSignal> late = signals.take(record, copy);
         dropCopy();
@@ -94,7 +87,7 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
     private void dropCopy() throws IOException {
         List<ProcessId> processes = copy.processes();
         TcpSockets.releasePorts(processes);
-        context.mailboxesOf(record).forward(processes, record.peer());
+        participants().run(each -> each.beforeDrop(processes));
         processes.forEach(process -> context.managed(process.pid()).ifPresent(context.processes()::removeEnded));
         if (context.hasStub(record)) {
             List<ProcessId> others = processes.stream()

@@ -12,7 +12,6 @@ import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.copy.JobBuilder;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.image.ImageReader;
-import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -25,7 +24,7 @@ import org.fulcrum.runtime.linux.sys.Kernel;
  * @param root an agent of root, from which the job descends
  * @param handover has the job with its new epoch, and without pids
  */
-record NewCopy(JobContext context, MoveRecords records, Agent root, Handover handover, JobParticipant participant) {
+record NewCopy(JobContext context, MoveRecords records, Agent root, Handover handover, JobParticipants participants) {
     /** A step of the caller. */
     interface Step {
         void run() throws IOException;
@@ -52,14 +51,19 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
                                 original.map(_ -> context.keptFiles().take(record.image(), pool))),
                         record.job(),
                         record.user(),
-                        participant)) {
+                        participants.all())) {
             JobBuilder.Built built = builder.build(reader, staging, observer(afterFiles));
-            context.protection().afterBuild(record, participant);
+            for (JobParticipant owner : participants.all()) {
+                OptionalInt helper = owner.helperPid();
+                if (helper.isPresent()) {
+                    participants.run(each -> each.afterBuild(helper.getAsInt()));
+                }
+            }
             if (!record.image().isEmpty()) { // no old copy has the locks, but another process may
                 handover.copy().setLocks(built.locks(), true);
             }
             StayingRanks.claim(context, built.bodyOffers());
-            context.protection().prepareDirectory(record);
+            participants.run(JobParticipant::beforePrepared);
             beforeRecord.run();
             String statusFile = records.statusFile(record.moveId()).toString();
             int status = pool.add((int) Kernel.check(
@@ -73,7 +77,9 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
                                     built.keeper().pid()),
                     original.map(facts -> facts.rebuiltAs(built.keeper(), built.locks()))
                             .orElseGet(() -> MoveRecord.Copy.of(built.keeper(), built.locks())));
-            OptionalInt deadline = context.protection().openDeadline(record);
+            OptionalInt deadline = participants.all().stream()
+                    .flatMapToInt(each -> each.openDeadline().stream())
+                    .findFirst();
             deadline.ifPresent(pool::add);
             builder.keep(status, deadline);
         }
@@ -82,18 +88,6 @@ record NewCopy(JobContext context, MoveRecords records, Agent root, Handover han
 
     private JobBuilder.Observer observer(Step afterFiles) {
         return new JobBuilder.Observer() {
-            @Override
-            public void described(JobImage image) {
-                context.networks()
-                        .ofMove(handover.record().moveId())
-                        .ifPresent(network -> network.remember(image.routes()));
-            }
-
-            @Override
-            public void confine(Agent keeper) throws IOException {
-                context.protection().confine(root, keeper, handover.record());
-            }
-
             @Override
             public void keeperCreated(ProcessId keeper) {
                 handover.claim(keeper);

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
@@ -65,7 +65,7 @@ public record PartMounts(Path directory, Path shell) {
     }
 
     /** The caretaker must have its new namespaces already. */
-    void create(Agent caretaker, Job job, JobParticipant participant) throws IOException {
+    void create(Agent caretaker, Job job, BatchSystem batchSystem) throws IOException {
         Files.createDirectories(directory);
         caretaker.require("separating the part's mounts", Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE);
         caretaker.call(Nr.UMASK, 0);
@@ -90,7 +90,7 @@ public record PartMounts(Path directory, Path shell) {
         });
         SHELLS.forEach(name -> keepRealShell(caretaker, name));
         SHELLS.forEach(name -> replaceShell(caretaker, name));
-        participant.taskStarter().ifPresent(starter -> replaceStarter(caretaker, starter));
+        batchSystem.taskStarter().ifPresent(starter -> replaceStarter(caretaker, starter));
         showOwnDevices(caretaker);
     }
 
@@ -150,7 +150,7 @@ public record PartMounts(Path directory, Path shell) {
     }
 
     /** The real program may find its libraries beside its own directory. */
-    private void replaceStarter(Agent caretaker, JobParticipant.TaskStarter starter) {
+    private void replaceStarter(Agent caretaker, BatchSystem.TaskStarter starter) {
         String real = "real/bin/" + starter.name();
         write(caretaker, "bin/" + starter.name(), 0755, starter.script());
         caretaker.require("creating a directory of the part", Nr.MKDIR, pathOf("real/bin"), 0755);

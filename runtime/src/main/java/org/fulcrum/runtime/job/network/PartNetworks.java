@@ -23,8 +23,8 @@ import java.util.function.IntFunction;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Part;
@@ -194,13 +194,13 @@ public final class PartNetworks {
     }
 
     /** Creates the network for a new copy of a part. It is closed, and no peer knows its route. */
-    public PartNetwork create(Job job, JobUser user, String moveId, JobParticipant participant) throws IOException {
+    public PartNetwork create(Job job, JobUser user, String moveId, BatchSystem batchSystem) throws IOException {
         Part here = describeNode();
         Part part = job.parts().get(job.position());
         try (Agent root = Agent.start(programs);
                 Agent caretaker = Agent.start(programs)) {
             NetworkNamespace namespace = enterNewNamespaces(caretaker, part);
-            mounts.create(caretaker, job, participant);
+            mounts.create(caretaker, job, batchSystem);
             PacketFilter.setClosed(namespace, true);
             int vni = createTunnel(caretaker, namespace, job, here);
             PartNetwork.addPeers(namespace, job);

@@ -144,7 +144,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
             hasEnded |= !guard.keeper().isAlive();
             if (guard.keeper().isAlive() && !guard.guard().isAlive() && arrival.isPresent()) {
                 try {
-                    new JobProtection(context).replaceGuard(arrival.get(), guard);
+                    new JobProtection(context, arrival.get()).replaceGuard(guard);
                 } catch (IOException | RuntimeException e) {
                     LOG.debug("job {} still waits for a guard", guard.jobId(), e);
                 }

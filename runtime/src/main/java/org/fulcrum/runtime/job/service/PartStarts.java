@@ -145,7 +145,7 @@ final class PartStarts implements PartLauncher {
                         job,
                         new JobUser(owner.uid(), owner.gid(), owner.groups()),
                         "",
-                        context.home().participantOf(job));
+                        context.home().batchSystemOf(job));
     }
 
     JobMessage expect(JobMessage.ExpectFirstPart order) throws IOException {
@@ -247,7 +247,7 @@ final class PartStarts implements PartLauncher {
                                     owner.words())
                             .flatMap(List::stream)
                             .toList()));
-            context.home().participantOf(job).afterStart(first.pid());
+            context.home().batchSystemOf(job).participant().afterStart(first.pid());
             begin(network, job, first.pid());
             return first.pid();
         } catch (IOException | RuntimeException e) {

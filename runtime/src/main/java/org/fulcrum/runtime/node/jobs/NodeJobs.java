@@ -10,8 +10,8 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
@@ -299,8 +299,8 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     }
 
     @Override
-    public JobParticipant participantOf(Job job) {
-        return slurm.participantOf(job);
+    public BatchSystem batchSystemOf(Job job) {
+        return slurm.batchSystemOf(job);
     }
 
     @Override

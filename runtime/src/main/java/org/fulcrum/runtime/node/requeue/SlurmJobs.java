@@ -16,8 +16,8 @@ import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.lifecycle.Observations;
@@ -109,8 +109,8 @@ public final class SlurmJobs {
     }
 
     /** Returns the part of Slurm in one move of a job. */
-    public JobParticipant participantOf(Job job) {
-        return job.isOfSlurm() ? new SlurmParticipant(context.self(), job) : JobParticipant.NONE;
+    public BatchSystem batchSystemOf(Job job) {
+        return job.isOfSlurm() ? new SlurmParticipant(context.self(), job) : BatchSystem.NONE;
     }
 
     /** Follows the start of a part. */

@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
@@ -33,7 +34,7 @@ import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.JobGroups;
 
 /** Slurm in the move of one job, on one node. The job's processes live in the control groups of its allocation. */
-final class SlurmParticipant implements JobParticipant {
+final class SlurmParticipant implements BatchSystem, JobParticipant {
     private static final long PROXY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long PROXY_POLL_NANOS = 100_000_000;
 
@@ -47,6 +48,11 @@ final class SlurmParticipant implements JobParticipant {
     SlurmParticipant(String self, Job job) {
         this.self = self;
         this.job = job;
+    }
+
+    @Override
+    public JobParticipant participant() {
+        return this;
     }
 
     /** The proxy of the batch script does that. */

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.FileTarget;
 import org.fulcrum.runtime.job.examination.JobExaminer;
@@ -123,7 +123,7 @@ final class HibernatedProgram implements AutoCloseable {
                 .toList();
         JobExaminer.Node node = new JobExaminer.Node(
                 programs, hashes, List.of(), List::of, () -> JobRelays.NONE, Optional.empty(), Optional.empty(), true);
-        JobParticipant anyLimits = new JobParticipant() {
+        BatchSystem anyLimits = new BatchSystem() {
             @Override
             public boolean keepsLimits() {
                 return true;
@@ -181,7 +181,7 @@ final class HibernatedProgram implements AutoCloseable {
                         new JobBuilder.Place(root, hashes, List.of(), NAME, copy, Optional.empty()),
                         job,
                         agent.user(),
-                        JobParticipant.NONE);
+                        List.of());
                 DescriptorPool pool = new DescriptorPool()) {
             built = builder.build(new Converted(reader, format), Staging.NONE, new JobBuilder.Observer() {});
             builder.keep(pool.add(agent.open("/dev/null", O_WRONLY)), OptionalInt.empty());

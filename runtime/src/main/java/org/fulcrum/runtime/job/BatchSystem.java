@@ -1,0 +1,85 @@
+package org.fulcrum.runtime.job;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.fulcrum.runtime.linux.agent.UserAgent;
+
+/** Answers questions about the batch system that manages one job. The defaults describe a job without one. */
+public interface BatchSystem {
+    BatchSystem NONE = new BatchSystem() {};
+
+    /** Returns the steps of the batch system for one move or start. */
+    default JobParticipant participant() {
+        return new JobParticipant() {};
+    }
+
+    /** Returns whether the batch system reports the job's end to its caller, so that the job needs no stub. */
+    default boolean standsInForJob() {
+        return false;
+    }
+
+    /**
+     * Returns the batch system's processes that have the job's output open, but write nothing once the job has left.
+     */
+    default Set<Integer> standIns() {
+        return Set.of();
+    }
+
+    /** Returns whether the job gets the limits of its control groups again at its new home. */
+    default boolean keepsLimits() {
+        return false;
+    }
+
+    /** Returns the memory that the job may have at its new home; 0 for no limit. */
+    default long memoryLimitBytes() {
+        return 0;
+    }
+
+    /**
+     * Returns a process with the mounts that the batch system has given the job at its first home, if these are not the
+     * node's.
+     */
+    default OptionalInt mountModel() {
+        return OptionalInt.empty();
+    }
+
+    /** Returns whether the batch system creates a local file at each home of the job. */
+    default boolean provides(String path) {
+        return false;
+    }
+
+    /** Returns a test for the scratch directories that the batch system has created for other jobs. */
+    default Predicate<String> directoriesOfOtherJobs() {
+        return _ -> false;
+    }
+
+    /**
+     * Returns whether the batch system may end a job in order to start it again. The node must then confirm the end of
+     * a protected job.
+     */
+    default boolean mayRestartJob() {
+        return false;
+    }
+
+    /**
+     * Returns whether the last bytes of a file before an offset are the batch system's own output, which a rollback may
+     * remove.
+     */
+    default boolean hasWrittenLast(UserAgent agent, String path, long end) {
+        return false;
+    }
+
+    /**
+     * A program of the batch system that starts tasks on other nodes, and the script that replaces it in a job network.
+     */
+    record TaskStarter(Path program, String name, String script) {}
+
+    /** Returns the program that a part must not use itself. */
+    default Optional<TaskStarter> taskStarter() throws IOException {
+        return Optional.empty();
+    }
+}
