@@ -2,6 +2,7 @@ package org.fulcrum.runtime.api;
 
 import java.util.Objects;
 import java.util.Optional;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 
 /**
  * A move that is in progress or has ended recently.
@@ -33,9 +34,6 @@ public record Activity(
         String reason,
         Copy copy,
         Optional<String> job) {
-    private static final String ORDER_MARK = " on the order of ";
-    private static final String JOB_MARK = "begins job ";
-    private static final String JOB_END = ", which gets a new home";
 
     /**
      * The progress of the rounds that copy memory while the program runs.
@@ -52,9 +50,7 @@ public record Activity(
     /** Takes the job from the reason if a node of release 0.2 has sent the move, because it has no such field. */
     public Activity {
         if (Objects.requireNonNullElse(job, Optional.empty()).isEmpty()) {
-            job = reason.startsWith(JOB_MARK) && reason.endsWith(JOB_END)
-                    ? Optional.of(reason.substring(JOB_MARK.length(), reason.length() - JOB_END.length()))
-                    : Optional.empty();
+            job = ReasonMarks.jobIn(reason);
         }
     }
 
@@ -90,11 +86,6 @@ public record Activity(
         return new Activity(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, other, job);
     }
 
-    /** Returns the reason of a move that gives a whole job a new home. Release 0.2 reads this sentence. */
-    public static String reasonOfJob(String id) {
-        return JOB_MARK + id + JOB_END;
-    }
-
     /** Returns this move as release 0.1 can read it. */
     public Activity withoutAppendices() {
         return new Activity(
@@ -107,15 +98,9 @@ public record Activity(
                 id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, copy, jobId);
     }
 
-    /** Returns a reason that also names the person on whose order a node acts. Reports have no other field for this. */
-    public static String reasonWithPerson(String reason, String person) {
-        return reason + ORDER_MARK + person;
-    }
-
     /** Returns the person whose drain has caused this move, such as {@code root@n1}; empty for all other moves. */
     public String askedBy() {
-        int mark = reason.indexOf(ORDER_MARK);
-        return mark < 0 ? "" : reason.substring(mark + ORDER_MARK.length());
+        return ReasonMarks.personIn(reason);
     }
 
     /** Returns a copy of this move with an age increased by {@code millis}. */

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.job.JobName;
 
 /**
@@ -45,9 +46,6 @@ public record ClusterEvent(
         String job,
         Optional<JobName> jobName) {
 
-    /** Begins the reason of a move that is the restart of a protected job. */
-    public static final String RESTART = "restart: ";
-
     /** Copies the warnings. The JSON of release 0.2 has none. */
     public ClusterEvent {
         warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
@@ -62,9 +60,7 @@ public record ClusterEvent(
 
     /** Returns where a protected job has died and how much work it repeats, if this event is its restart. */
     public Optional<String> restart() {
-        return kind == Kind.MOVE && reason.startsWith(RESTART)
-                ? Optional.of(reason.substring(RESTART.length()))
-                : Optional.empty();
+        return kind == Kind.MOVE ? ReasonMarks.restartIn(reason) : Optional.empty();
     }
 
     /** The kinds of events. */

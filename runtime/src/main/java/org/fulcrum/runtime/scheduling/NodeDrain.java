@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveTiming;
@@ -26,6 +25,7 @@ import org.fulcrum.runtime.api.NodeAvailability.State;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.DrainSteps;
@@ -381,7 +381,7 @@ public final class NodeDrain implements AutoCloseable {
         attempt.target = step.to();
         String why = stopping
                 ? step.cause().phrase()
-                : Activity.reasonWithPerson(step.cause().phrase(), availability.orderedBy());
+                : ReasonMarks.withPerson(step.cause().phrase(), availability.orderedBy());
         LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}; {}", key, step.to(), why, step.reasons());
         ProcessView process = NodeViews.processView(key, inputs.site(), 0, step.bytes(), 1, false);
         // The runtime of a stopping node has little time.

@@ -3,9 +3,9 @@ package org.fulcrum.runtime.scheduling;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
@@ -68,6 +68,6 @@ public final class SiteDetachment {
 
     private void sendHome(ProcessKey process, MoveCause cause, String reason) {
         String person = inputs.partnerSites().orderedBy();
-        returns.order(process, cause, person.isEmpty() ? reason : Activity.reasonWithPerson(reason, person));
+        returns.order(process, cause, person.isEmpty() ? reason : ReasonMarks.withPerson(reason, person));
     }
 }

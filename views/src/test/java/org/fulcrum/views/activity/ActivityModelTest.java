@@ -8,6 +8,7 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.kit.data.SnapshotIndex;
@@ -68,7 +69,7 @@ class ActivityModelTest {
     void aMoveOfADrainNamesThePersonAndIsNotCalledAutomatic() {
         assertEquals(
                 "moved: 96.0 MiB in 412 ms, frozen 38.5 ms; the program leaves a drained node on the order of root@n3",
-                row(ended(Activity.reasonWithPerson("leaves a drained node", "root@n3")))
+                row(ended(ReasonMarks.withPerson("leaves a drained node", "root@n3")))
                         .detail());
     }
 

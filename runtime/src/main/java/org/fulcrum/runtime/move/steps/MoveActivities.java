@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.core.balance.MoveLimits;
 import org.fulcrum.runtime.linux.sys.Bandwidth;
 
@@ -53,7 +54,7 @@ public final class MoveActivities {
     /** Lists the move of a whole job, under the key of its first process. */
     public MoveProgress beginJob(
             String jobId, ProcessKey first, String from, String to, MoveCause cause, MoveTiming timing) {
-        MoveProgress progress = begin(first, from, to, Activity.reasonOfJob(jobId), cause, timing);
+        MoveProgress progress = begin(first, from, to, ReasonMarks.ofJob(jobId), cause, timing);
         progress.belongsTo(jobId);
         return progress;
     }

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -122,7 +123,7 @@ public final class JobEvents {
                 result.warnings().stream()
                         .filter(Obstacle.RESTART::causes)
                         .findFirst()
-                        .map(restart -> ClusterEvent.RESTART + restart.text())
+                        .map(restart -> ReasonMarks.ofRestart(restart.text()))
                         .orElse(askedBy.isEmpty() ? "has waited for room" : ""),
                 text,
                 warnings));

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.reboot;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootStage;
 
@@ -79,7 +80,7 @@ public record RebootPlan(
                 0,
                 order.atOnce(),
                 order.hibernates(),
-                order.reason().isEmpty() ? "reboot" : "reboot: " + order.reason(),
+                ReasonMarks.ofReboot(order.reason()),
                 "",
                 nodes,
                 List.of());

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.EventExport;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.job.JobName;
 import org.fulcrum.runtime.node.access.AuditLog;
 import org.fulcrum.runtime.node.cli.select.FilterWords;
@@ -182,9 +183,9 @@ public final class EventsVerb extends Verb {
         List<String> nodes = known.resolveAll(nodeLists).names();
         Set<String> wantedNodes = Set.copyOf(nodes);
         List<ClusterEvent> matching = list.events().stream()
-                .filter(event ->
-                        (isWantedKind.test(event.kind().word()) || isWantedKind.test(REBOOT) && isOfReboot(event))
-                                && event.time().toInstant().isBefore(until))
+                .filter(event -> (isWantedKind.test(event.kind().word())
+                                || isWantedKind.test(REBOOT) && ReasonMarks.isOfReboot(event.reason()))
+                        && event.time().toInstant().isBefore(until))
                 .filter(event -> nodes.isEmpty() || nodesOf(event).anyMatch(wantedNodes::contains))
                 .filter(event -> users.isEmpty() || usersOf(event).anyMatch(users::contains))
                 .toList();
@@ -206,11 +207,6 @@ public final class EventsVerb extends Verb {
         }
         err().flush();
         return ExitStatus.DONE;
-    }
-
-    /** A rolling reboot has no kind of its own. It marks its requests by their reason. */
-    private static boolean isOfReboot(ClusterEvent event) {
-        return event.reason().equals(REBOOT) || event.reason().startsWith(REBOOT + ": ");
     }
 
     private static Stream<String> nodesOf(ClusterEvent event) {
