@@ -26,6 +26,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
@@ -35,7 +36,6 @@ import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.fulcrum.runtime.linux.agent.WatchedThread;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.log.Failures;
@@ -66,6 +66,7 @@ public final class JobStore {
     private final SealKeys.Source keys;
     private final Rules rules;
     private final StoreMarker marker;
+    private final Duration timeout;
 
     /** A thread that waits for a file server cannot be ended, so the number of these threads is limited. */
     private final Semaphore readers = new Semaphore(MAX_READERS);
@@ -95,6 +96,11 @@ public final class JobStore {
 
     /** Prepares the use of a directory. Does not access it. */
     public JobStore(Path directory, SealKeys.Source keys, Rules rules, Path stateDirectory) {
+        this(directory, keys, rules, stateDirectory, TIMEOUT);
+    }
+
+    JobStore(Path directory, SealKeys.Source keys, Rules rules, Path stateDirectory, Duration timeout) {
+        this.timeout = timeout;
         marker = new StoreMarker(directory, stateDirectory);
         this.directory = directory;
         this.keys = keys;
@@ -125,7 +131,7 @@ public final class JobStore {
     public Optional<String> problem() {
         try {
             SealKeys unusedKeys = keys();
-            return withTimeout(() -> isOpenToAll()
+            return withTimeout(_ -> isOpenToAll()
                     ? Optional.empty()
                     : Optional.of(directory + " must be a directory with the mode 1777; run `install -d -m 1777 "
                             + directory + "`"));
@@ -144,7 +150,7 @@ public final class JobStore {
     public Optional<String> writeProblem() {
         return problem().or(() -> {
             try {
-                return withTimeout(() -> FileCalls.roomIn(RUNTIME, directory.toString()))
+                return withTimeout(_ -> FileCalls.roomIn(RUNTIME, directory.toString()))
                         .filter(room -> room.bytes() < MIN_FREE_BYTES || room.entries() < MIN_FREE_ENTRIES)
                         .map(_ -> "the checkpoint directory " + directory
                                 + " is full, so checkpoints and hibernations fail");
@@ -156,32 +162,34 @@ public final class JobStore {
 
     /** Returns a warning if the lease is too short for the file system. Waits at most 10 s. */
     public Optional<String> leaseWarning() throws IOException {
-        return rules.warningFor(withTimeout(() -> FileCalls.recoveryTime(RUNTIME, directory.toString())));
+        return rules.warningFor(withTimeout(_ -> FileCalls.recoveryTime(RUNTIME, directory.toString())));
     }
 
     /**
-     * Returns the entries of one job, or all entries if the id is empty. Waits at most 10 s. An error in one entry
-     * makes only that entry {@link StoreEntry#isUnreadable unreadable}.
+     * Returns the entries of one job, or all entries if the id is empty. Times out after 10 s without progress, so a
+     * long listing can take longer. An error in one entry makes only that entry {@link StoreEntry#isUnreadable
+     * unreadable}.
      *
      * @throws IOException if the directory cannot be read, or may not be mounted
      */
     public List<StoreEntry> list(String jobId) throws IOException {
-        return withTimeout(() -> {
+        return withTimeout(progress -> {
             // NFS would answer from its cache for up to a minute, and so hide the jobs that other nodes have stored.
             Optional<FileStatus> unusedStatus = FileStatus.lookUp(RUNTIME, directory + "/.");
-            requireMounted();
-            List<StoreEntry> entries = readAll(jobId.isEmpty() ? "j-" : jobId + "-");
-            requireMounted();
+            requireMounted(progress);
+            List<StoreEntry> entries = readAll(jobId.isEmpty() ? "j-" : jobId + "-", progress);
+            requireMounted(progress);
             return entries;
         });
     }
 
     /** A directory of release 0.3 has no marker. A sealed label proves the mount as well. */
-    private void requireMounted() throws IOException {
+    private void requireMounted(Runnable progress) throws IOException {
         if (!marker.exists(RUNTIME)) {
             boolean isFirstUse = !marker.isRemembered() && isOpenToAll();
             if (!isFirstUse
-                    && readAll("j-").stream().allMatch(entry -> entry.label().isEmpty())) {
+                    && readAll("j-", progress).stream()
+                            .allMatch(entry -> entry.label().isEmpty())) {
                 throw new IOException(marker.absence());
             }
             marker.create(RUNTIME);
@@ -190,32 +198,38 @@ public final class JobStore {
         }
     }
 
-    private List<StoreEntry> readAll(String prefix) throws IOException {
+    private List<StoreEntry> readAll(String prefix, Runnable progress) throws IOException {
         List<StoreEntry> entries = new ArrayList<>();
-        for (String name : namesIn(directory, MAX_ENTRIES, prefix)) {
+        for (String name : namesIn(directory, MAX_ENTRIES, prefix, progress)) {
             if (ENTRY_NAME.matcher(name).matches()) {
                 Optional<StoreEntry> entry = read(name);
                 // NFS reports ESTALE for a file that another node has just replaced or removed.
                 (entry.filter(StoreEntry::isUnreadable).isPresent() ? read(name) : entry).ifPresent(entries::add);
+                progress.run();
             }
         }
         return entries;
     }
 
-    private <T> T withTimeout(WatchedThread.Work<T> work) throws IOException {
+    /** An access to the checkpoint directory. Each call of {@code progress} restarts its timeout. */
+    private interface DirectoryWork<T> {
+        T run(Runnable progress) throws IOException;
+    }
+
+    private <T> T withTimeout(DirectoryWork<T> work) throws IOException {
+        AtomicLong deadline = new AtomicLong(System.nanoTime() + timeout.toNanos());
         FutureTask<T> task = new FutureTask<>(() -> {
             try {
-                return work.run();
+                return work.run(() -> deadline.set(System.nanoTime() + timeout.toNanos()));
             } finally {
                 readers.release();
             }
         });
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try {
-            if (readers.tryAcquire(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (readers.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 Thread.ofPlatform().daemon().name("checkpoint directory").start(task);
             }
-            return task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return await(task, deadline);
         } catch (ExecutionException e) {
             throw new IOException(
                     "cannot read " + directory + ": "
@@ -224,16 +238,30 @@ public final class JobStore {
                                     : Failures.describe(e)),
                     e);
         } catch (TimeoutException e) {
-            throw new IOException(directory + " does not answer within " + TIMEOUT.toSeconds() + " s", e);
+            throw new IOException(directory + " does not answer within " + timeout.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the listing of " + directory + " was interrupted", e);
         }
     }
 
-    private static List<String> namesIn(Path path, int max, String prefix) throws IOException {
+    private static <T> T await(FutureTask<T> task, AtomicLong deadline)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        while (true) {
+            try {
+                return task.get(deadline.get() - System.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                if (System.nanoTime() - deadline.get() >= 0) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static List<String> namesIn(Path path, int max, String prefix, Runnable progress) throws IOException {
         try (Stream<Path> entries = Files.list(path.resolve("."))) {
-            return entries.map(entry -> String.valueOf(entry.getFileName()))
+            return entries.peek(_ -> progress.run())
+                    .map(entry -> String.valueOf(entry.getFileName()))
                     .filter(name -> name.startsWith(prefix))
                     .limit(max)
                     .toList();
@@ -261,7 +289,7 @@ public final class JobStore {
             boolean isListed = false;
             try {
                 Kernel.check(fd >= 0 && status.isEmpty() ? -Errno.EIO : fd, "its directory cannot be opened");
-                files = namesIn(Path.of("/proc/self/fd/" + fd), MAX_FILES, "");
+                files = namesIn(Path.of("/proc/self/fd/" + fd), MAX_FILES, "", () -> {});
                 isListed = true;
                 Labels.Opened label = Labels.open(
                         readLabel(pool.add((int) RUNTIME.call(
@@ -297,17 +325,18 @@ public final class JobStore {
     }
 
     /**
-     * Returns the directories with rolled-back files that are older than a time, each with its owner. Waits at most 10
-     * s.
+     * Returns the directories with rolled-back files that are older than a time, each with its owner. Times out after
+     * 10 s without progress.
      */
     public Map<String, JobUser> rolledBackBefore(long millis) throws IOException {
-        return withTimeout(() -> {
+        return withTimeout(progress -> {
             Map<String, JobUser> old = new HashMap<>();
-            for (String name : namesIn(directory, MAX_ENTRIES, CheckpointFiles.ROLLED_BACK + "j-")) {
+            for (String name : namesIn(directory, MAX_ENTRIES, CheckpointFiles.ROLLED_BACK + "j-", progress)) {
                 FileStatus.of(RUNTIME, directory + "/" + name)
                         .filter(status -> TimeUnit.NANOSECONDS.toMillis(status.changedNanos()) < millis)
                         .ifPresent(status ->
                                 old.put(directory + "/" + name, new JobUser(status.uid(), status.gid(), List.of())));
+                progress.run();
             }
             return old;
         });

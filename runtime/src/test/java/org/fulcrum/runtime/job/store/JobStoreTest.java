@@ -9,6 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.security.SealKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +59,36 @@ class JobStoreTest {
         assertEquals(
                 List.of(false),
                 store().list("").stream().map(StoreEntry::isUnreadable).toList());
+    }
+
+    /** A listing asks for the keys once per entry, so slow keys stand for a slow file server. */
+    private JobStore slowStore(int entries, Duration timeout, Runnable delay) throws IOException {
+        Files.createFile(directory.resolve(StoreMarker.NAME));
+        for (int i = 0; i < entries; i++) {
+            Files.createDirectory(directory.resolve("j-a-%08x".formatted(i)));
+        }
+        assertEquals(entries, store().list("").size()); // loads the classes outside the short timeout
+        SealKeys.Source keys = () -> {
+            delay.run();
+            return LabelsTest.KEYS;
+        };
+        return new JobStore(directory, keys, JobStore.Rules.DEFAULT, state, timeout);
+    }
+
+    @Test
+    void listingOutlastsTheTimeoutWhileItMakesProgress() throws IOException {
+        JobStore store = slowStore(50, Duration.ofSeconds(2), () -> LockSupport.parkNanos(50_000_000));
+
+        assertEquals(50, store.list("").size());
+    }
+
+    @Test
+    void listingTimesOutWhenItsProgressStops() throws IOException {
+        Semaphore answers = new Semaphore(2);
+        JobStore store = slowStore(3, Duration.ofMillis(200), answers::acquireUninterruptibly);
+
+        // The daemon thread stays blocked, as with a dead server. So it cannot write while JUnit removes the directory.
+        assertTrue(assertThrows(IOException.class, () -> store.list("")).getCause() instanceof TimeoutException);
     }
 
     @ParameterizedTest
