@@ -9,14 +9,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Stack;
-import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.cli.select.JobFilter;
 import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.text.CommandException;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Targets;
-import org.fulcrum.runtime.node.cli.text.Terminal;
 import org.fulcrum.runtime.node.cli.text.Verb;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
@@ -97,20 +95,16 @@ public final class KillVerb extends Verb {
         if (ProgramWords.meanAll(words) && !filter.isSet()) {
             return fail(ExitStatus.USAGE, "kill takes all only with a filter, such as --me or --user");
         }
-        Targets jobs = filter.jobTargets(this, node, words);
-        refuseBareSlurmIdsOfAScript(jobs);
+        Targets jobs = filter.usesWords(words)
+                ? ProgramWords.resolve(node, words, KillVerb::refuseBareSlurmId)
+                : JobFilter.idsOf(filter.runningJobs(this, node));
         return dryRun ? DryRun.list(this, node, jobs, "signal") : forEach(jobs, job -> kill(node, job));
     }
 
     /** A script may pass the pid of a job that has ended. That must not kill the Slurm job with the same number. */
-    private void refuseBareSlurmIdsOfAScript(Targets jobs) {
-        for (String word : String.join(",", words).split(",", -1)) {
-            if (jobs.names().contains(Job.SLURM_PREFIX + word) && !Terminal.isErrorTerminal()) {
-                throw new CommandException(
-                        ExitStatus.REFUSED,
-                        "process " + word + " belongs to no job; for the Slurm job, write " + Job.SLURM_PREFIX + word);
-            }
-        }
+    private static void refuseBareSlurmId(String word, String id) {
+        throw new CommandException(
+                ExitStatus.REFUSED, "process " + word + " belongs to no job; for the Slurm job, write " + id);
     }
 
     private int kill(LocalClient node, String job) throws IOException {

@@ -5,6 +5,7 @@ import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.node.cli.text.CommandException;
@@ -55,6 +56,20 @@ public final class ProgramWords {
 
     /** Returns the ids of processes and jobs. A wrong word ends the verb before it has done anything. */
     public static Targets resolve(Verb verb, LocalClient node, List<String> words) throws IOException {
+        return resolve(
+                node,
+                words,
+                (word, id) -> verb.warn("note: no job here has the pid " + word + ", so the number stands for " + id));
+    }
+
+    /**
+     * Returns the ids of processes and jobs.
+     *
+     * @param onBareSlurmId receives each number from a script that stands for a Slurm job, and the id of that job. The
+     *     script may have meant the pid of a job that has ended
+     */
+    public static Targets resolve(LocalClient node, List<String> words, BiConsumer<String, String> onBareSlurmId)
+            throws IOException {
         NodeNames nodes = words.stream().anyMatch(word -> word.contains(":")) ? NodeNames.of(node) : new NodeNames();
         List<String> ids = new ArrayList<>();
         for (String word : splitAtCommas(words)) {
@@ -64,8 +79,7 @@ public final class ProgramWords {
                         + "' is neither PID nor NODE:PID, and no job has this id or name; see `fulcrum jobs`");
             }
             if (PROCESS.matcher(word).matches() && isJob(id) && !Terminal.isErrorTerminal()) {
-                // A script may have meant the pid of a job that has ended.
-                verb.warn("note: no job here has the pid " + word + ", so the number stands for " + id);
+                onBareSlurmId.accept(word, id);
             }
             ids.add(id);
         }
