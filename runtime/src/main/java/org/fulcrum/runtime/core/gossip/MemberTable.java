@@ -3,6 +3,7 @@ package org.fulcrum.runtime.core.gossip;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -139,6 +140,13 @@ public final class MemberTable<N> {
             case Event.MissingMembers<N> lost -> markSuspect(lost.names());
             case Event.Tick<N> tick -> removeOld(nowMillis);
         };
+    }
+
+    /** Returns one member, if it is visible. */
+    public Optional<Row<N>> row(String name, long nowMillis) {
+        return Optional.ofNullable(entries.get(name))
+                .filter(Entry::isVisible)
+                .flatMap(e -> e.latest.report().map(news -> new Row<>(name, news, e.ageMillis(nowMillis))));
     }
 
     /** Returns all visible members, ordered by name. */

@@ -23,6 +23,7 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.platform.NodeReading;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -294,6 +295,13 @@ public final class ClusterState {
         changed = true;
     }
 
+    /** Returns the latest measurements of a visible member. */
+    public Optional<NodeReading> readingOf(String member) {
+        synchronized (members) {
+            return members.row(member, nowMillis()).map(row -> row.report().reading());
+        }
+    }
+
     /** Returns the number of visible members. */
     int size() {
         synchronized (members) {
@@ -327,9 +335,7 @@ public final class ClusterState {
     public List<HomeReport> homeReports(String node) {
         synchronized (members) {
             long now = nowMillis();
-            return members.rows(now).stream()
-                    .filter(row -> row.name().equals(node))
-                    .findFirst()
+            return members.row(node, now)
                     .map(row -> reportCache.withCachedLists(row, now).homes())
                     .orElse(List.of());
         }

@@ -255,11 +255,7 @@ public final class Membership implements AutoCloseable {
 
     /** Returns the latest measurements of a member, or {@link NodeReading#NONE} if it is unknown. */
     public NodeReading readingOf(String member) {
-        return clusterState().rows().stream()
-                .filter(row -> row.name().equals(member))
-                .findFirst()
-                .map(row -> row.report().reading())
-                .orElse(NodeReading.NONE);
+        return clusterState.readingOf(member).orElse(NodeReading.NONE);
     }
 
     public PolicyKeeper policy() {

@@ -78,8 +78,7 @@ record NodeMeters(ClusterState cluster, Credentials credentials, MeterRegistry r
 
     /** Returns a figure of this node, which is NaN if the kernel does not provide it. */
     private Supplier<Number> own(ToDoubleFunction<NodeReading> figure) {
-        return () -> nodes().filter(row -> row.name().equals(credentials.self().name()))
-                .map(row -> row.report().reading())
+        return () -> cluster.readingOf(credentials.self().name()).stream()
                 .mapToDouble(figure)
                 .filter(value -> value >= 0)
                 .findAny()

@@ -41,6 +41,15 @@ class MemberTableTest {
     }
 
     @Test
+    void lookupByNameFindsOnlyVisibleMembers() {
+        receive(1, 1, "a", 100);
+        assertEquals(Optional.of(new MemberTable.Row<>("n1", "a", 250)), table.row("n1", 350));
+        assertEquals(Optional.empty(), table.row("n2", 350));
+        receive(GossipEntry.farewell("n1", 1), 400);
+        assertEquals(Optional.empty(), table.row("n1", 400));
+    }
+
+    @Test
     void olderNewsIsIgnored() {
         receive(5, 9, "new", 0);
         assertEquals(List.of(new Effect.Ignored("n1")), receive(5, 8, "old", 10));
