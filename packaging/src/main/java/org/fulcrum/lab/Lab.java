@@ -208,9 +208,11 @@ public final class Lab implements AutoCloseable {
         words.addAll(List.of("--socket", socket.toString()));
         StringWriter output = new StringWriter();
         StringWriter errors = new StringWriter();
-        int status = CommandTree.create((wanted, out, err) -> {
-                    throw new IllegalArgumentException("Lab.fulcrum cannot start a node: " + wanted.config());
-                })
+        int status = CommandTree.create(
+                        (wanted, out, err) -> {
+                            throw new IllegalArgumentException("Lab.fulcrum cannot start a node: " + wanted.config());
+                        },
+                        verb)
                 .setOut(new PrintWriter(output))
                 .setErr(new PrintWriter(errors))
                 .execute(words.toArray(String[]::new));

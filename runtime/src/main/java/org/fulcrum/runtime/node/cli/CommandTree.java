@@ -64,9 +64,18 @@ public final class CommandTree {
             })
     private static final class Root {}
 
-    /** Returns the command line. The verb {@code node} calls {@code runner}. */
-    public static CommandLine create(NodeRunner runner) {
-        return withVerbs(verbs(runner, false).values());
+    /**
+     * Returns the command line. The verb {@code node} calls {@code runner}. With arguments, it has only the verbs that
+     * they need.
+     */
+    public static CommandLine create(NodeRunner runner, String... args) {
+        return withNeededVerbs(verbs(runner, false), args);
+    }
+
+    private static CommandLine withNeededVerbs(Map<String, Supplier<Object>> verbs, String... args) {
+        // These two verbs describe the others.
+        Supplier<Object> named = args.length == 0 || args[0].matches("help|completion") ? null : verbs.get(args[0]);
+        return withVerbs(named == null ? verbs.values() : List.of(named));
     }
 
     /**
@@ -77,10 +86,7 @@ public final class CommandTree {
         if (List.of(args).equals(List.of("--version"))) {
             return withVerbs(List.of()).execute(args);
         }
-        Map<String, Supplier<Object>> verbs = verbs(runner, true);
-        // These two verbs describe the others.
-        Supplier<Object> named = args.length == 0 || args[0].matches("help|completion") ? null : verbs.get(args[0]);
-        CommandLine root = withVerbs(named == null ? verbs.values() : List.of(named));
+        CommandLine root = withNeededVerbs(verbs(runner, true), args);
         if (args.length < 2 || !args[0].startsWith("-")) {
             return root.execute(args);
         }
