@@ -29,6 +29,8 @@ public record RunningJob(
         WAITING,
         /** The job has got the SIGTERM of a requeue. A later checkpoint would contain the effects of that signal. */
         SIGNALLED,
+        /** The job has run under an earlier daemon, which may have passed on such a signal. */
+        INHERITED,
         /** The first process has exited, and only Slurm knows whether the job has ended. */
         EXITED
     }

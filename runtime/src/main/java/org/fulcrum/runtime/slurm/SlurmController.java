@@ -214,7 +214,10 @@ public final class SlurmController {
      * stays.
      */
     public void release(SlurmJob job) throws IOException {
-        if (job(job.id()).filter(SlurmJob::showsAdminHold).isEmpty()) {
+        // After a further requeue, the hold belongs to a later order.
+        if (job(job.id())
+                .filter(now -> now.showsAdminHold() || now.restarts() > job.restarts())
+                .isEmpty()) {
             run("scontrol", "release", job.handle());
         }
     }

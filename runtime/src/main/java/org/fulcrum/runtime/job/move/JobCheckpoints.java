@@ -24,7 +24,7 @@ public interface JobCheckpoints {
     /** Returns the protection of a job that runs on this node. Does not wait. */
     Optional<Status> statusOf(Job job);
 
-    /** Returns whether a protected job that has died on this node has a usable checkpoint. Waits at most 10 s. */
+    /** Returns whether a protected job that has died on this node has a usable checkpoint. Waits for one listing. */
     boolean restarts(Job job);
 
     /** Returns when a job that runs on this node can no longer restart from its checkpoint. Confirms a deferred end. */

@@ -175,10 +175,10 @@ public final class StoreWatch {
     }
 
     private void check(boolean isFirst) throws OperatorException, IOException {
-        long startMillis = clock.millis();
+        long startNanos = clock.nanos();
         List<StoreEntry> entries = images.entries("");
         ports.moves().checkpoints().settle(entries);
-        if (isFirst && expireLeases(entries)) {
+        if (isFirst && expireLeases(entries, startNanos)) {
             entries = images.entries("");
         }
         List<StoreEntry> stored = entries.stream()
@@ -189,7 +189,7 @@ public final class StoreWatch {
                 stored.stream().collect(Collectors.toMap(StoreEntry::jobId, StoredJobs::storedMillis, Math::min)),
                 clock.nanos());
         forConsoles = isFirst ? stored : List.of();
-        reportImages(startMillis);
+        reportImages(startNanos / 1_000_000);
         reported.retainAll(latest.millisByJob.keySet());
         if (isFirst) {
             stored.stream()
@@ -210,10 +210,11 @@ public final class StoreWatch {
     }
 
     /** Returns whether a protected job has become a stored one. */
-    private boolean expireLeases(List<StoreEntry> entries) {
+    private boolean expireLeases(List<StoreEntry> entries, long startNanos) {
         leases.retain(entries.stream().map(StoreEntry::name).collect(Collectors.toSet()));
-        List<ListedCheckpoint> checkpoints =
-                entries.stream().flatMap(entry -> checkpointIn(entry).stream()).toList();
+        List<ListedCheckpoint> checkpoints = entries.stream()
+                .flatMap(entry -> checkpointIn(entry, startNanos).stream())
+                .toList();
         Set<String> undecided =
                 fencing.tend(checkpoints, () -> ports.observations().request(Observations.Kind.STORE));
         boolean hasExpired = false;
@@ -238,16 +239,17 @@ public final class StoreWatch {
         return hasExpired;
     }
 
-    private Optional<ListedCheckpoint> checkpointIn(StoreEntry entry) {
+    /** A listing can be slow. So a new lease counts from its end, and an unchanged lease only up to its start. */
+    private Optional<ListedCheckpoint> checkpointIn(StoreEntry entry, long startNanos) {
         return entry.label()
                 .filter(label -> !label.checkpoint().isEmpty())
                 .flatMap(label -> entry.lease().map(lease -> {
                     Duration timeout =
                             Duration.ofMillis(label.checkpoint().getFirst().leaseMillis());
-                    long now = clock.nanos();
-                    boolean hasEnded = leases.hasEnded(entry.name(), lease, timeout, now);
+                    boolean hasEnded = leases.hasEnded(entry.name(), lease, timeout, clock.nanos())
+                            && leases.hasEnded(entry.name(), lease, timeout, startNanos);
                     return new ListedCheckpoint(
-                            entry, label, lease, hasEnded, leases.isOverdue(entry.name(), timeout, now));
+                            entry, label, lease, hasEnded, leases.isOverdue(entry.name(), timeout, startNanos));
                 }));
     }
 

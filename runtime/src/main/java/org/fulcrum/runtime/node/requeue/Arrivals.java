@@ -72,6 +72,13 @@ record Arrivals(SlurmContext context) {
                 .filter(status -> Arrival.in(status).orElseThrow().isLimited())
                 .flatMap(status -> status.open(JobOperation.ARRIVAL).flatMap(OpenOperation::stepEnd).stream())
                 .forEach(CompletableFuture::join);
+        if (context.controller().snapshot().stream()
+                .flatMap(status -> status.copy().stream())
+                .anyMatch(copy -> copy.slurmId().equals(request.slurmId()) && copy.position() != 0)) {
+            // The requeue would kill this part if its resume succeeds later.
+            return new MoveResult.Refused(
+                    List.of(Reason.blocker("not-now", "the last move of a part has not ended on " + context.self())));
+        }
         Set<Reason> warnings = new CopyOnWriteArraySet<>();
         MoveResult result = new MoveResult.Moved(new MoveCost(context.self(), Job.STORAGE, 0, 0, 0));
         for (Job part : context.jobs().running()) {

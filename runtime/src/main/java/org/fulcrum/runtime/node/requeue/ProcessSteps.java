@@ -1,6 +1,9 @@
 package org.fulcrum.runtime.node.requeue;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
+
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
@@ -8,6 +11,9 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobCheckpoints;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -18,14 +24,93 @@ import org.slf4j.LoggerFactory;
 record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd ending) {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessSteps.class);
 
+    /** Needs no controller while the first allocation exists. */
     void giveBack() throws IOException {
         Optional<SlurmAllocation> proxy = state.context().local().allocationOf(state.job());
-        if (proxy.isPresent()) {
+        int restarts = state.record().restarts();
+        Optional<SlurmJob> requeued = state.fate() != JobProcesses.Fate.RUNS_HERE
+                        || proxy.filter(found -> !found.followsRequeue()
+                                        || found.variable("SLURM_RESTART_COUNT").equals(Integer.toString(restarts)))
+                                .isPresent()
+                ? Optional.empty()
+                : state.context()
+                        .slurm()
+                        .job(state.job().slurmId())
+                        .filter(found -> !found.isOver() && found.restarts() > restarts);
+        if (requeued.isPresent()) {
+            rescue(requeued.get());
+        } else if (proxy.isPresent()) {
             proxy.get().attach(state.job(), false);
             ending.finish(Optional.empty());
         } else {
             endProcesses();
         }
+    }
+
+    /**
+     * Slurm itself has requeued the job during the preparation, as after a preemption. Its next proxy waits for the
+     * job.
+     */
+    private void rescue(SlurmJob slurmJob) throws IOException {
+        if (state.ticket().state() == Ticket.State.MOVING) {
+            state.store(state.record().with(RequeueRecord.Stage.REQUEUING));
+            return;
+        }
+        state.context().local().setFrozen(state.job(), false);
+        try {
+            if (storedFurtherParts().size() >= state.job().parts().size() - 1) {
+                state.setResult(state.moveTo(Job.STORAGE));
+            }
+            if (state.fate() == JobProcesses.Fate.RUNS_HERE) {
+                startAgain(slurmJob);
+            }
+        } catch (OperatorException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private List<String> storedFurtherParts() throws OperatorException {
+        List<String> stored = new ArrayList<>();
+        for (int position = 1; position < state.job().parts().size(); position++) {
+            String id = state.job().idOfPart(position);
+            if (state.context().images().entries(id).stream().anyMatch(StoreEntry::isJob)) {
+                stored.add(id);
+            }
+        }
+        return stored;
+    }
+
+    /**
+     * Lets a job that cannot be stored start again, as it would without the handover: from its checkpoint, or from its
+     * beginning.
+     */
+    private void startAgain(SlurmJob slurmJob) throws IOException, OperatorException {
+        SlurmContext context = state.context();
+        Job job = state.job();
+        LOG.warn(
+                LogEvent.SLURM_FAILED,
+                "Slurm has requeued job {}, which cannot be stored, so the job starts again",
+                job.label());
+        if (context.moves()
+                .checkpoints()
+                .statusOf(job)
+                .filter(JobCheckpoints.Status::isUsable)
+                .isPresent()) {
+            context.moves().checkpoints().abort(job);
+            return;
+        }
+        for (String part : storedFurtherParts()) {
+            context.images().end(part, SIGTERM);
+        }
+        // The job must not end before the requeue, because a waiting proxy would report that end to Slurm.
+        context.local().setFrozen(job, true);
+        context.slurm().change(slurmJob.id(), now -> TicketSettings.restarted(now, state.ticket()));
+        Optional<SlurmJob> started = context.slurm().job(slurmJob.id()).filter(SlurmJob::isAllocated);
+        if (started.isPresent()) {
+            context.slurm().requeue(started.get(), false);
+        }
+        state.setResult(new MoveResult.Ended());
+        ending.finish(Optional.empty());
     }
 
     /** Continues with a job that is stored. */

@@ -68,12 +68,24 @@ record ProtectedEnds(SlurmContext context) {
         checkpoints().abort(job);
     }
 
-    boolean isGivenUp(Job job) {
+    private boolean is(Job job, RunningJob.Mark mark) {
         return context.controller()
                 .status(job.id())
                 .runningAs(job)
-                .filter(running -> running.is(RunningJob.Mark.SIGNALLED))
+                .filter(running -> running.is(mark))
                 .isPresent();
+    }
+
+    /**
+     * Returns whether a job may have got the SIGTERM of a requeue. Asks the controller only for a job of an earlier
+     * daemon, once.
+     */
+    boolean mayBeSignalled(Job job) throws IOException {
+        if (is(job, RunningJob.Mark.INHERITED) && isRequeued(job)) {
+            return true;
+        }
+        context.controller().observe(job, running -> running.with(RunningJob.Mark.INHERITED, false));
+        return is(job, RunningJob.Mark.SIGNALLED);
     }
 
     /**
@@ -109,7 +121,7 @@ record ProtectedEnds(SlurmContext context) {
     StepResult decide(JobStatus status) {
         Job job = status.runningJob();
         try {
-            if (isUndecided(job) && (isGivenUp(job) || !abortIfRequeued(job))) {
+            if (isUndecided(job) && (is(job, RunningJob.Mark.SIGNALLED) || !abortIfRequeued(job))) {
                 checkpoints().withdraw(job, "it has ended");
             }
         } catch (IllegalStateException e) {

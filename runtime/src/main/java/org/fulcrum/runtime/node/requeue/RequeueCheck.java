@@ -206,6 +206,9 @@ record RequeueCheck(
         if (directObstacle.isPresent() && (!needsStorage() || node.awaitsShutdown())) {
             throw refusal(job, "cannot change its node: " + directObstacle.get());
         }
+        if (slurmJob.isPreempted()) { // it would get only the rest of its grace time
+            throw refusal(job, "is being preempted, so it can only hibernate");
+        }
         if (slurmJob.showsAdminHold()) {
             throw refusal(job, "would not start again, because an administrator holds it");
         }

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.RunningJob;
 import org.fulcrum.runtime.lifecycle.ports.Evictions;
 import org.fulcrum.runtime.lifecycle.rules.SlurmRule;
 import org.fulcrum.runtime.log.Failures;
@@ -72,6 +73,10 @@ public final class SlurmJobs {
     /** Continues the work of the previous runtime. */
     public void start() {
         requeues.start();
+        context.jobs()
+                .running()
+                .forEach(job ->
+                        context.controller().observe(job, running -> running.with(RunningJob.Mark.INHERITED, true)));
         context.controller().addRule(SlurmRule.END, ends::decide);
         if (context.local().isInstalled()) {
             if (context.areLeaving()) {

@@ -141,7 +141,7 @@ public final class SlurmProtection {
         }
     }
 
-    /** Returns why a job must not get a checkpoint now. Does not ask the controller. */
+    /** Returns why a job must not get a checkpoint now. */
     public Optional<String> checkpointObstacle(Job job) {
         if (!job.isOfSlurm()) {
             return Optional.empty();
@@ -149,8 +149,13 @@ public final class SlurmProtection {
         if (context.local().isFrozen(job)) {
             return Optional.of("it is suspended");
         }
-        if (ends.isGivenUp(job)) {
-            return Optional.of(ProtectedEnds.REQUEUED);
+        try {
+            if (ends.mayBeSignalled(job)) {
+                return Optional.of(ProtectedEnds.REQUEUED);
+            }
+        } catch (IOException e) {
+            return Optional.of("the daemon has restarted, and cannot ask Slurm whether it has requeued the job: "
+                    + e.getMessage());
         }
         return Optional.of("it runs " + SRUN)
                 .filter(_ -> context.local().hasSrun(context.jobs().members(job)));

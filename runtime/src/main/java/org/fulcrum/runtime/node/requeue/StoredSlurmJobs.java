@@ -54,7 +54,7 @@ public final class StoredSlurmJobs {
     }
 
     private final SlurmContext context;
-    /** The Slurm jobs that have a ticket, by their ids. */
+    /** The Slurm jobs that have a ticket or several nodes, by their ids. */
     private final LatestAnswer<Map<String, SlurmJob>> withTickets;
 
     StoredSlurmJobs(SlurmContext context) {
@@ -63,7 +63,8 @@ public final class StoredSlurmJobs {
                 context.ports().workers(),
                 "slurm queue",
                 () -> context.slurm().jobs("--states=all").stream()
-                        .filter(job -> Ticket.of(job).isPresent())
+                        .filter(job ->
+                                Ticket.of(job).isPresent() || job.demands().nodeCount() > 1)
                         .collect(Collectors.toMap(SlurmJob::id, job -> job, (first, _) -> first, LinkedHashMap::new)),
                 Duration.ofSeconds(2),
                 context.clock()::nanos);
@@ -86,17 +87,20 @@ public final class StoredSlurmJobs {
     }
 
     private static Optional<SlurmJob> find(Map<String, SlurmJob> all, Job job) {
-        return Optional.ofNullable(all.get(job.slurmId())).filter(found -> hasTicketOf(job, found));
+        return Optional.ofNullable(all.get(job.slurmId())).filter(found -> belongsTo(job, found));
     }
 
     private Optional<SlurmJob> ask(Job job) throws IOException {
-        return context.slurm().job(job.slurmId()).filter(found -> hasTicketOf(job, found));
+        return context.slurm().job(job.slurmId()).filter(found -> belongsTo(job, found));
     }
 
-    private static boolean hasTicketOf(Job job, SlurmJob found) {
+    /** The ticket may be gone as soon as the first part has resumed, while the further parts are still stored. */
+    private static boolean belongsTo(Job job, SlurmJob found) {
         return Ticket.of(found)
-                .filter(ticket -> ticket.job().equals(Job.wholeId(job.id())))
-                .isPresent();
+                .map(ticket -> ticket.job().equals(Job.wholeId(job.id())))
+                .orElse(job.position() > 0
+                        && found.demands().nodeCount() == job.parts().size()
+                        && isRecordOf(job, found));
     }
 
     /** Returns a function that describes what a stored job waits for. Asks the controller at most once. */
@@ -168,7 +172,7 @@ public final class StoredSlurmJobs {
         Set<String> outdated = stored.stream()
                 .filter(job -> find(all, job)
                         .map(StoredSlurmJobs::careFor)
-                        .filter(care -> care != Care.NONE)
+                        .filter(care -> care == Care.END || care != Care.NONE && job.position() == 0)
                         .isPresent())
                 .map(Job::id)
                 .collect(Collectors.toSet());

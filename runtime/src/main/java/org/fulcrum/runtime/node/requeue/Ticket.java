@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.node.requeue;
 
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -111,6 +112,7 @@ record Ticket(
         }
     }
 
+    private static final Pattern NUMBER = Pattern.compile("-?\\d{1,12}");
     private static final Pattern WORD =
             Pattern.compile(" ?fulcrum:job=(j-[a-z0-9]{1,32})((?:,[a-z]+=[a-z0-9-]{1,18})*)");
 
@@ -183,12 +185,17 @@ record Ticket(
         if (!word.find()) {
             return Optional.empty();
         }
-        Map<String, String> values = Stream.of(word.group(2).split(","))
-                .filter(pair -> !pair.isEmpty())
-                .map(pair -> pair.split("=", 2))
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
-        ToLongFunction<String> number = key ->
-                values.getOrDefault(key, "").matches("-?\\d{1,12}") ? Long.parseLong(values.getOrDefault(key, "")) : 0;
+        Map<String, String> values = new HashMap<>();
+        for (String pair : word.group(2).split(",")) {
+            int equals = pair.indexOf('=');
+            if (equals > 0) {
+                values.putIfAbsent(pair.substring(0, equals), pair.substring(equals + 1));
+            }
+        }
+        ToLongFunction<String> number = key -> {
+            String value = values.get(key);
+            return value != null && NUMBER.matcher(value).matches() ? Long.parseLong(value) : 0;
+        };
         return Optional.of(new Ticket(
                 word.group(1),
                 Stream.of(State.values())
@@ -293,6 +300,11 @@ record Ticket(
 
     Ticket withRestarts(int count) {
         return new Ticket(job, state, count, terms, flags, leftSeconds, moreSeconds, grantedSeconds);
+    }
+
+    Ticket withTimesOf(Ticket other) {
+        return new Ticket(
+                job, state, restarts, other.terms, flags, other.leftSeconds, other.moreSeconds, other.grantedSeconds);
     }
 
     Ticket withTime(long left, long more) {

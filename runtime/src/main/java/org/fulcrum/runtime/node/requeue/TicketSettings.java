@@ -51,7 +51,13 @@ final class TicketSettings {
 
     /** Returns the settings of a stored job that waits, for the queue or for a person. */
     static List<String> waiting(SlurmJob job, Ticket ticket) {
-        Ticket current = ticket.following(job);
+        // A repeated step has the ticket from before its first run, and a person may have changed the limit since.
+        Ticket current = Ticket.of(job)
+                .filter(stored ->
+                        stored.isOpen() && stored.terms().setMinutes() != 0 && stored.restarts() == ticket.restarts())
+                .map(ticket::withTimesOf)
+                .orElse(ticket)
+                .following(job);
         long leftSeconds = current.resumed().leftSeconds();
         List<String> settings = new ArrayList<>(List.of(
                 comment(job, current.withSetLimit(Math.ceilDiv(leftSeconds, 60))), "ReqNodeList=", "StartTime=now"));
