@@ -88,6 +88,7 @@
         <window.jvms>1</window.jvms>
         <!-- Modules whose tests compute little switch off the second compiler, which would cost more than it saves. -->
         <surefire.jit.options />
+        <surefire.module.options />
         <!-- The threads of the default collector would compete with the processes under test. -->
         <surefire.jvm.options>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</surefire.jvm.options>
     </properties>
@@ -368,7 +369,7 @@
                     <version>3.6.1</version>
                     <configuration>
                         <forkCount>${test.jvms}</forkCount>
-                        <argLine>${surefire.jvm.options} ${surefire.jit.options}</argLine>
+                        <argLine>${surefire.jvm.options} ${surefire.jit.options} ${surefire.module.options}</argLine>
                         <excludedGroups>${left.out.tags}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>

@@ -15,6 +15,8 @@
     <properties>
         <javac.tiers>4</javac.tiers>
         <test.jvms>2</test.jvms>
+        <!-- The simulation of job controllers schedules virtual threads itself, and abandons those of killed daemons. -->
+        <surefire.module.options>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</surefire.module.options>
     </properties>
 
     <dependencies>
@@ -95,6 +97,25 @@
 
     <build>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>model-of-slurm-for-the-lab</id>
+                        <goals>
+                            <goal>test-jar</goal>
+                        </goals>
+                        <configuration>
+                            <!-- A build without tests (./fulcrum build) also needs this file, which is then empty. -->
+                            <skip>false</skip>
+                            <includes>
+                                <include>org/fulcrum/runtime/slurm/model/**</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>

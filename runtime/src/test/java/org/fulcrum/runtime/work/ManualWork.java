@@ -26,7 +26,7 @@ public final class ManualWork implements NodeClock, Workers {
     }
 
     @Override
-    public void sleep(Duration time) {
+    public synchronized void sleep(Duration time) {
         nowMillis += time.toMillis();
     }
 
@@ -42,7 +42,7 @@ public final class ManualWork implements NodeClock, Workers {
 
     /** Runs the timers that are due, and returns the names of the tasks that have been started and not run. */
     public List<String> fireTimers() {
-        for (Timer timer : timers) {
+        for (Timer timer : List.copyOf(timers)) {
             if (timer.dueMillis <= nowMillis && timers.remove(timer)) {
                 timer.task.run();
             }

@@ -31,7 +31,7 @@ import org.fulcrum.runtime.remotestart.JobOwner;
 import org.fulcrum.runtime.remotestart.JobTicket;
 
 /** Moves no process, but reports departures to its home. */
-public final class ScriptedJobMoves implements JobMoves {
+public class ScriptedJobMoves implements JobMoves {
     public final Map<String, Reason> refusalByNode = new ConcurrentHashMap<>();
     public final List<String> targets = new CopyOnWriteArrayList<>();
     public final List<OpenMove> open = new CopyOnWriteArrayList<>();
@@ -61,7 +61,7 @@ public final class ScriptedJobMoves implements JobMoves {
     }
 
     @Override
-    public MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) {
+    public MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) throws OperatorException {
         targets.add(node);
         Verdict verdict = explain(job, Optional.of(node), options);
         if (!verdict.possible()) {

@@ -1,0 +1,181 @@
+package org.fulcrum.runtime.lifecycle.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.node.requeue.SlurmFaultPoint;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.junit.jupiter.api.Test;
+
+/** Simulates chosen orders of events, and checks times that random schedules leave open. */
+class ScenariosTest {
+    private static UserJob start(VirtualCluster cluster, int parts, boolean isProtected) {
+        UserJob job = cluster.submit(parts, isProtected, 1);
+        cluster.time.run(15_000);
+        return job;
+    }
+
+    private static JobCopy first(UserJob job) {
+        return job.running().getFirst();
+    }
+
+    private static void onceAt(VirtualCluster cluster, Enum<?> wanted, Consumer<VirtualMachine> fault) {
+        cluster.atFaultPoint = (machine, point) -> {
+            if (point == wanted) {
+                cluster.atFaultPoint = (_, _) -> {};
+                fault.accept(machine);
+            }
+        };
+    }
+
+    private static void assertSurvives(VirtualCluster cluster, UserJob job) {
+        cluster.time.run(1_000);
+        new Recovery(cluster, () -> true).await();
+        assertEquals(job.parts, job.running().size());
+    }
+
+    @Test
+    void onlyItsOwnNodeResumesANewProtectedJobAtFirst() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, false)) {
+            UserJob job = cluster.submit(1, true, 1);
+            onceAt(cluster, JobFaultPoint.JOB_STORED, machine -> machine.cutOff(20_000));
+            cluster.time.run(19_000);
+
+            assertTrue(cluster.store.has(job.id));
+            assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void jobRestartsSoonAfterAnOutageOfTheStorage() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, false)) {
+            UserJob job = start(cluster, 1, true);
+            cluster.store.silentUntil = cluster.time.millis() + 40_000;
+            cluster.time.run(40_000);
+
+            assertEquals(List.of(), job.running());
+            assertTrue(cluster.time.runUntil(6_000, () -> job.copies.size() == 3));
+        }
+    }
+
+    @Test
+    void restartDoesNotWaitForTheDeadHome() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, false)) {
+            UserJob job = start(cluster, 1, true);
+            first(job).machine.powerOff(600_000);
+
+            assertTrue(cluster.time.runUntil(
+                    2 * VirtualStore.LEASE_MILLIS, () -> cluster.store.has(job.id) || job.copies.size() == 3));
+            assertTrue(cluster.time.runUntil(VirtualSite.TIMEOUT_MILLIS / 2, () -> job.copies.size() == 3));
+        }
+    }
+
+    @Test
+    void moveIsAnsweredWhenAllPartsHaveResumed() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 2, false);
+            cluster.minTransferMillis = 8_000;
+            cluster.move(first(job), "n3");
+
+            assertTrue(cluster.time.runUntil(120_000, cluster.orders.getLast()::isDone));
+            assertEquals(
+                    List.of(2L, 2L),
+                    job.running().stream().map(copy -> copy.job.epoch()).toList());
+        }
+    }
+
+    @Test
+    void jobThatIsDrainedInItsGraceTimeKeepsItsTime() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, false);
+            cluster.time.run(500);
+            cluster.slurm.model.preempt(job.slurmId, 20);
+            first(job).machine.setDrain(Optional.of(new JobDrainOrder(false, Optional.empty(), false)));
+
+            assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void jobSurvivesIfItsDaemonIsDownAtTheEndOfTheGraceTime() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, false);
+            onceAt(cluster, SlurmFaultPoint.SLURM_DETACHED, machine -> machine.killDaemon(20_000));
+            cluster.slurm.model.preempt(job.slurmId, 10);
+
+            assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void partWhoseResumeIsInDoubtPreventsTheNextRequeue() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 2, false);
+            onceAt(
+                    cluster,
+                    SlurmFaultPoint.SLURM_RESUMED,
+                    _ -> onceAt(
+                            cluster,
+                            JobFaultPoint.JOB_TAKEN,
+                            machine -> machine.storeSilentUntil = cluster.time.millis() + 60_000));
+            cluster.move(first(job), "n3");
+            cluster.time.run(45_000);
+            assertEquals(1, job.running().size());
+            cluster.move(first(job), Job.STORAGE);
+            cluster.time.run(10_000);
+
+            assertEquals(1, cluster.slurm.model.report(job.slurmId).restarts());
+            assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void cancellationEndsThePartsThatAreStillStored() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 2, false);
+            onceAt(
+                    cluster,
+                    SlurmFaultPoint.SLURM_RESUMED,
+                    _ -> cluster.machine("n3").killDaemon(60_000));
+            cluster.move(first(job), "n3");
+            cluster.time.run(40_000);
+            assertTrue(cluster.store.has(job.partId(1)));
+            cluster.slurm.type("scancel", job.slurmId);
+
+            assertTrue(cluster.time.runUntil(60_000, () -> !cluster.store.has(job.partId(1))));
+        }
+    }
+
+    @Test
+    void repeatedStepKeepsTheLimitThatAPersonHasSet() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, false);
+            job.addedMinutes = 100;
+            onceAt(cluster, SlurmFaultPoint.SLURM_QUEUED, machine -> {
+                machine.killDaemon(500);
+                cluster.slurm.type("scontrol", "update", "JobId=" + job.slurmId, "TimeLimit=220");
+            });
+            cluster.move(first(job), Job.STORAGE);
+            cluster.time.run(30_000);
+
+            assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void nextDaemonTakesNoCheckpointAfterTheSignalOfARequeue() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, true);
+            cluster.minHandlerMillis = 25_000;
+            first(job).machine.killDaemon(2_000);
+            cluster.slurm.type("scontrol", "requeue", job.slurmId);
+
+            assertSurvives(cluster, job);
+        }
+    }
+}

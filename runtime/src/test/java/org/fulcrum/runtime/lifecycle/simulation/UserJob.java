@@ -1,0 +1,52 @@
+package org.fulcrum.runtime.lifecycle.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.fulcrum.runtime.job.Protection;
+
+/** What a user has started, and what this user may expect of it. */
+final class UserJob {
+    static final int UID = 1000;
+    static final int LIMIT_MINUTES = 120;
+    static final Protection PROTECTION = new Protection(20_000, List.of());
+
+    final String id;
+    final int parts;
+    final boolean wantsProtection;
+
+    /** All copies of all parts that have ever existed. */
+    final List<JobCopy> copies = new ArrayList<>();
+
+    String slurmId = "";
+
+    /** Whether the job holds something that no move can take along. */
+    boolean hasObstacle;
+
+    /** Whether the script contains srun, so that the job moves through storage. */
+    boolean usesSrun;
+
+    /** The minutes that an administrator has added to the job's time. */
+    int addedMinutes;
+
+    /** Whether the job has had to end for a cause that no order has brought about. */
+    boolean isExcused;
+
+    /** Whether Slurm itself has requeued the running job. It may then start again, but must not fail. */
+    boolean mayStartAgain;
+
+    boolean isCancelled;
+
+    UserJob(int number, int parts, boolean wantsProtection) {
+        id = "j-" + Long.toString(1_000_000_000_000L + number).substring(1);
+        this.parts = parts;
+        this.wantsProtection = wantsProtection;
+    }
+
+    List<JobCopy> running() {
+        return copies.stream().filter(JobCopy::runs).toList();
+    }
+
+    String partId(int position) {
+        return position == 0 ? id : id + "p" + position;
+    }
+}

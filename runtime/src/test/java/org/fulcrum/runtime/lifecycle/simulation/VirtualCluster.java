@@ -1,0 +1,173 @@
+package org.fulcrum.runtime.lifecycle.simulation;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Role;
+
+/** The machines, the storage, Slurm and the users of one simulation. Collects the log until it is closed. */
+final class VirtualCluster implements AutoCloseable {
+    static final Caller ADMINISTRATOR = new Caller("root", Role.ADMIN, "n1", 0);
+
+    final VirtualTime time = new VirtualTime();
+    final VirtualStore store = new VirtualStore();
+    final Map<String, UserJob> jobs = new LinkedHashMap<>();
+    final List<VirtualMachine> machines;
+    final VirtualSlurm slurm;
+    final boolean hasSlurm;
+    final List<CompletableFuture<?>> orders = new ArrayList<>();
+    BiConsumer<VirtualMachine, Enum<?>> atFaultPoint = (_, _) -> {};
+    long minTransferMillis = 50;
+
+    /** Min time for which a job handles SIGTERM. */
+    long minHandlerMillis;
+
+    long slurmRequests;
+    long storeReads;
+    long nodeRequests;
+
+    private final SplittableRandom random;
+    private final TracedLog log = new TracedLog(time);
+    private int lastNumber = 100;
+
+    VirtualCluster(long seed, int nodes, boolean hasSlurm) {
+        this.hasSlurm = hasSlurm;
+        random = new SplittableRandom(seed);
+        List<String> names =
+                IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
+        machines = names.stream().map(name -> new VirtualMachine(this, name)).toList();
+        slurm = new VirtualSlurm(this, time, names);
+        machines.forEach(VirtualMachine::startDaemon);
+        if (hasSlurm) {
+            new VirtualProcess(time, "slurmctld").every(700, slurm::tick);
+        }
+    }
+
+    /** Returns a random number, from {@code min} to below {@code max}. */
+    int between(int min, int max) {
+        return random.nextInt(min, max);
+    }
+
+    long transferMillis() {
+        return minTransferMillis + between(0, between(0, 5) == 0 ? 5_000 : 500);
+    }
+
+    int nextNumber() {
+        return ++lastNumber;
+    }
+
+    VirtualMachine machine(String name) {
+        return machines.get(Integer.parseInt(name.substring(1)) - 1);
+    }
+
+    UserJob ownerOf(Job part) {
+        return Objects.requireNonNull(jobs.get(Job.wholeId(part.id())));
+    }
+
+    /** Submits a job to Slurm. Without Slurm, starts it on the nodes from {@code firstNode} on. */
+    UserJob submit(int parts, boolean wantsProtection, int firstNode) {
+        UserJob job = new UserJob(jobs.size() + 1, parts, wantsProtection);
+        jobs.put(job.id, job);
+        if (hasSlurm) {
+            job.slurmId =
+                    slurm.type("sbatch", "--uid=" + UserJob.UID, "--nodes=" + parts, "--time=" + UserJob.LIMIT_MINUTES);
+        } else {
+            launch(
+                    job,
+                    IntStream.range(0, parts)
+                            .mapToObj(position -> machines.get((firstNode + position) % machines.size()))
+                            .toList());
+        }
+        return job;
+    }
+
+    List<JobCopy> launch(UserJob owner, List<VirtualMachine> homes) {
+        List<Part> parts = homes.stream()
+                .filter(_ -> owner.parts > 1)
+                .map(home -> new Part(home.name, home.name, "10.0.0.1", 24, "eth0", 1500, 1))
+                .toList();
+        for (VirtualMachine home : homes) {
+            Job job = new Job(
+                    owner.partId(owner.copies.size()),
+                    "",
+                    "sh",
+                    UserJob.UID,
+                    "ann",
+                    time.epochMillis(),
+                    1,
+                    nextNumber(),
+                    0,
+                    0,
+                    owner.slurmId,
+                    parts,
+                    List.of());
+            new JobCopy(owner, home, job).resume();
+            VirtualDaemon daemon = home.daemon().orElseThrow();
+            daemon.registry.put(job, JobProcesses.Fate.RUNS_HERE);
+            if (owner.wantsProtection) {
+                order(home, "protect " + job.id(), _ -> {
+                    daemon.lifecycle.protectionStarts().protect(job.firstPid(), UserJob.PROTECTION);
+                    return true;
+                });
+            }
+        }
+        return List.copyOf(owner.copies);
+    }
+
+    /** Gives the order of a person to a node, if its daemon runs. */
+    void order(VirtualMachine machine, String text, VirtualDaemon.Call<?> call) {
+        machine.note("ORDER " + text);
+        machine.daemon()
+                .ifPresent(daemon -> orders.add(daemon.call(call)
+                        .whenComplete((result, failure) -> machine.note("ANSWER to " + text + ": "
+                                + (failure != null
+                                        ? failure.getMessage()
+                                        : result instanceof MoveResult move ? move.describe() : result)))));
+    }
+
+    /** Orders a move to a node, to {@code best} or into storage. */
+    void move(JobCopy copy, String to) {
+        order(copy.machine, "move " + copy.job.id() + " to " + to, daemon -> {
+            int known = copy.owner.copies.size();
+            MoveResult result = daemon.lifecycle.move(copy.job, to);
+            if (hasSlurm
+                    && result instanceof MoveResult.Moved moved
+                    && moved.warnings().isEmpty()
+                    && !moved.cost().to().equals(Job.STORAGE)) {
+                time.require(
+                        copy.owner.copies.stream()
+                                        .skip(known)
+                                        .map(next -> next.job.id())
+                                        .distinct()
+                                        .count()
+                                == copy.owner.parts,
+                        "a move is answered before all parts have resumed");
+            }
+            return result;
+        });
+    }
+
+    void resume(String id, VirtualMachine asked) {
+        order(
+                asked,
+                "resume " + id,
+                daemon -> daemon.lifecycle.carryOut(new JobRequest.Resume(id, "best", false, false), ADMINISTRATOR));
+    }
+
+    @Override
+    public void close() {
+        log.close();
+    }
+}

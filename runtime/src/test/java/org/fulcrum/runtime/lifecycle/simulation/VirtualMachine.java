@@ -1,0 +1,179 @@
+package org.fulcrum.runtime.lifecycle.simulation;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.node.jobs.UnguardedJobs;
+import org.fulcrum.runtime.node.reboot.RebootUnderTest;
+import org.fulcrum.runtime.node.requeue.RequeueRecord;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
+
+/** A node's hardware, disk and processes: all that outlives its daemon. */
+final class VirtualMachine implements RebootUnderTest.Host {
+    static final long JOB_BYTES = 1L << 30;
+    private static final int MAX_JOBS = 4;
+    private static final long BOOT_MILLIS = 4_000;
+
+    final VirtualCluster cluster;
+    final String name;
+    final List<JobCopy> copies = new ArrayList<>();
+    final List<VirtualProxy> proxies = new ArrayList<>();
+
+    /** The Slurm jobs that have a cgroup outside of their allocation. */
+    final Set<String> leaving = new HashSet<>();
+
+    final Map<String, VirtualRegistry.Entry> jobList = new TreeMap<>();
+    final Map<String, VirtualMoves.Side> moves = new LinkedHashMap<>();
+    final MemoryRecords<RequeueRecord> requeues = new MemoryRecords<>();
+    final MemoryRecords<UnguardedJobs.Request> unguarded = new MemoryRecords<>();
+    Optional<JobDrainOrder> drain = Optional.empty();
+    boolean isOn = true;
+
+    /** Until this time, the node reaches neither other daemons nor the checkpoint directory. */
+    long cutUntil;
+
+    /** Until this time, only the mount of this node hangs. */
+    long storeSilentUntil;
+
+    /** The last time at which other nodes have stopped to get news from this one. */
+    long silentSince;
+
+    private Optional<VirtualDaemon> daemon = Optional.empty();
+    private int boot;
+
+    VirtualMachine(VirtualCluster cluster, String name) {
+        this.cluster = cluster;
+        this.name = name;
+    }
+
+    void note(String text) {
+        cluster.time.note(name + ": " + text);
+    }
+
+    Optional<VirtualDaemon> daemon() {
+        return daemon;
+    }
+
+    boolean isLinked() {
+        return isOn && cluster.time.millis() >= cutUntil;
+    }
+
+    boolean answers() {
+        return daemon.isPresent() && isLinked();
+    }
+
+    boolean reachesStore() {
+        return isLinked() && cluster.time.millis() >= Math.max(storeSilentUntil, cluster.store.silentUntil);
+    }
+
+    long freeBytes() {
+        return JOB_BYTES / 2
+                + JOB_BYTES
+                        * (MAX_JOBS
+                                - copies.stream().filter(copy -> copy.isAlive).count());
+    }
+
+    Optional<JobCopy> copyOf(Job job) {
+        return copies.stream()
+                .filter(copy -> copy.job.firstPid() == job.firstPid())
+                .findFirst();
+    }
+
+    void startDaemon() {
+        if (isOn && daemon.isEmpty()) {
+            note("DAEMON STARTS");
+            daemon = Optional.of(new VirtualDaemon(this));
+            daemon.get().start();
+        }
+    }
+
+    void killDaemon(long forMillis) {
+        note("DAEMON DIES");
+        fallSilent();
+        daemon.ifPresent(VirtualDaemon::kill);
+        daemon = Optional.empty();
+        cluster.time.after(forMillis, this::startDaemon);
+    }
+
+    void cutOff(long forMillis) {
+        note("CUT OFF for " + forMillis);
+        fallSilent();
+        cutUntil = cluster.time.millis() + forMillis;
+    }
+
+    private void fallSilent() {
+        if (answers()) {
+            silentSince = cluster.time.millis();
+        }
+    }
+
+    void powerOff(long forMillis) {
+        if (!isOn) {
+            return;
+        }
+        note("POWER OFF for " + forMillis);
+        killDaemon(0);
+        isOn = false;
+        for (JobCopy copy : copies) {
+            copy.owner.isExcused |= copy.isAlive && isOnlyCopy(copy);
+            copy.kill();
+        }
+        proxies.forEach(VirtualProxy::kill);
+        leaving.clear();
+        unguarded.byName().clear();
+        cluster.time.after(Math.min(forMillis, 15_000), () -> cluster.slurm.model.nodeFailed(name));
+        cluster.time.after(forMillis, () -> {
+            isOn = true;
+            boot++;
+            cluster.slurm.model.nodeReturned(name);
+            startDaemon();
+        });
+    }
+
+    private boolean isOnlyCopy(JobCopy copy) {
+        VirtualRegistry.Entry entry = jobList.get(copy.job.id());
+        return entry != null
+                && entry.job().equals(copy.job)
+                && copy.guard.filter(guard -> guard.isUsable).isEmpty();
+    }
+
+    @Override
+    public Optional<RebootUnderTest.Report> report() {
+        return daemon.filter(_ -> isLinked()).map(running -> {
+            List<NodeNeed> needs = new ArrayList<>(running.lifecycle.needs());
+            if (needs.isEmpty() && cluster.hasSlurm && !cluster.slurm.model.isEmptied(name)) {
+                needs.add(new NodeNeed(NodeNeed.Kind.JOB, "", "Slurm still uses this node"));
+            }
+            return new RebootUnderTest.Report(
+                    boot,
+                    drain,
+                    needs,
+                    copies.stream()
+                            .filter(copy -> copy.isAlive && copy.owner.hasObstacle)
+                            .map(copy -> new NodeNeed(NodeNeed.Kind.JOB, copy.job.id(), "cannot move"))
+                            .toList(),
+                    cluster.hasSlurm);
+        });
+    }
+
+    @Override
+    public void setDrain(Optional<JobDrainOrder> order) {
+        note("DRAIN " + order.map(JobDrainOrder::hibernates));
+        drain = order;
+        daemon.filter(_ -> order.isPresent()).ifPresent(running -> running.lifecycle.drainOrdered());
+    }
+
+    @Override
+    public void reboot() {
+        cluster.time.require(
+                copies.stream().noneMatch(copy -> copy.isAlive), "a node that is safe to switch off has a job");
+        powerOff(BOOT_MILLIS);
+    }
+}

@@ -1,0 +1,75 @@
+package org.fulcrum.runtime.slurm.model;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.fulcrum.runtime.slurm.SlurmJob;
+
+/** The controller's record of a job that needs one CPU on each of its nodes. Times are in seconds since 1970. */
+final class ModelJob {
+    static final long USUAL_PRIORITY = 1_000;
+
+    final String id;
+    final Set<String> excluded = new TreeSet<>();
+    String name = "";
+    int uid;
+    int nodeCount = 1;
+    String state = "PENDING";
+
+    /** The state that follows COMPLETING. */
+    String nextState = "";
+
+    List<String> nodes = List.of();
+    int restarts;
+    boolean isRequeueable = true;
+    long priority = USUAL_PRIORITY;
+    long limitMinutes;
+    long beginSeconds;
+    long startSeconds;
+    long endSeconds;
+    long preemptSeconds;
+
+    /** The length of a script that only sleeps; 0 if the simulation runs the script. */
+    long sleepSeconds;
+
+    String reservation = "";
+    String comment = "";
+
+    ModelJob(String id) {
+        this.id = id;
+    }
+
+    boolean is(String wanted) {
+        return state.equals(wanted);
+    }
+
+    /** Returns whether the job waits, or will wait when its last allocation has ended. */
+    boolean isQueued() {
+        return is("PENDING") || is("COMPLETING") && nextState.equals("PENDING");
+    }
+
+    SlurmJob report(long nowSeconds) {
+        String reason = !is("PENDING")
+                ? "None"
+                : priority == 0 ? "JobHeldUser" : beginSeconds > nowSeconds ? "BeginTime" : "Resources";
+        return new SlurmJob(
+                id,
+                id,
+                "",
+                false,
+                new SlurmJob.Owner(uid, uid, "", ""),
+                state,
+                reason,
+                restarts,
+                true,
+                isRequeueable,
+                priority == 0,
+                0,
+                String.join(",", nodes),
+                new SlurmJob.Demands(
+                        "all", nodeCount, nodeCount, 0, false, false, false, "", "", String.join(",", excluded)),
+                new SlurmJob.Times(limitMinutes, 0, startSeconds, endSeconds, preemptSeconds),
+                reservation,
+                comment);
+    }
+}

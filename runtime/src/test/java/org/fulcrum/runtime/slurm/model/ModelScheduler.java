@@ -1,0 +1,210 @@
+package org.fulcrum.runtime.slurm.model;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmNode;
+
+/** Starts, preempts and ends the jobs of the model. A job that does not fit lets later ones pass, as with backfill. */
+public final class ModelScheduler {
+    /** CPUs per node. */
+    public static final int CPUS = 2;
+
+    /** Slurm delays a requeued job until its old credential has expired. */
+    private static final int REQUEUE_DELAY_SECONDS = 121;
+
+    /** The nodes, as the controller sees them. */
+    public interface Launcher {
+        /** Starts the batch script. */
+        void launch(SlurmJob job);
+
+        /** Sends SIGTERM, and later SIGKILL. The cause is the job's next state. */
+        void terminate(String id, String cause);
+
+        /** Returns whether the last allocation of a job still has processes. */
+        boolean hasProcesses(String id);
+    }
+
+    /** A reservation. {@code cores} is 0 for whole nodes. */
+    record Reserved(List<String> nodes, int cores, long usedSeconds) {}
+
+    final List<String> nodes;
+    final Map<String, ModelJob> jobs = new LinkedHashMap<>();
+    final Map<String, Reserved> reservations = new TreeMap<>();
+    final Map<String, String> drainReasons = new TreeMap<>();
+    final Set<String> downNodes = new TreeSet<>();
+    private final LongSupplier epochMillis;
+    private final Launcher launcher;
+
+    /** Creates an idle cluster. */
+    public ModelScheduler(List<String> nodes, LongSupplier epochMillis, Launcher launcher) {
+        this.nodes = nodes;
+        this.epochMillis = epochMillis;
+        this.launcher = launcher;
+    }
+
+    long now() {
+        return epochMillis.getAsLong() / 1000;
+    }
+
+    private ModelJob get(String id) {
+        return Objects.requireNonNull(jobs.get(id));
+    }
+
+    /** Returns the record of a job. */
+    public SlurmJob report(String id) {
+        return get(id).report(now());
+    }
+
+    /** Returns the reservations and placeholders that exist. */
+    public List<String> leftovers() {
+        return Stream.concat(
+                        reservations.keySet().stream(),
+                        jobs.values().stream()
+                                .filter(job -> job.name.startsWith("fulcrum-") && (job.is("RUNNING") || job.isQueued()))
+                                .map(job -> job.name))
+                .toList();
+    }
+
+    /** Does what is due. */
+    public void tick() {
+        for (ModelJob job : jobs.values()) {
+            if (job.is("RUNNING") && job.sleepSeconds != 0 && now() >= job.startSeconds + job.sleepSeconds) {
+                end(job, "COMPLETED");
+            } else if (job.is("RUNNING") && job.endSeconds != 0 && now() > job.endSeconds) {
+                if (job.preemptSeconds != 0) {
+                    requeue(job, "PREEMPTED");
+                } else {
+                    end(job, "TIMEOUT");
+                }
+            } else if (job.is("COMPLETING") && !launcher.hasProcesses(job.id)) {
+                job.state = job.nextState;
+                job.nodes = List.of();
+            }
+        }
+        reservations.replaceAll((name, old) -> isInUse(name) ? new Reserved(old.nodes, old.cores, now()) : old);
+        reservations.values().removeIf(reserved -> now() - reserved.usedSeconds > 300);
+        jobs.values().stream()
+                .filter(job -> job.is("PENDING") && job.priority != 0 && job.beginSeconds <= now())
+                .sorted(Comparator.comparingLong(job -> -job.priority))
+                .forEach(this::tryToStart);
+    }
+
+    boolean isInUse(String reservation) {
+        return jobs.values().stream()
+                .anyMatch(job -> job.reservation.equals(reservation) && (job.isQueued() || job.is("RUNNING")));
+    }
+
+    private void tryToStart(ModelJob job) {
+        List<String> chosen = nodes.stream()
+                .filter(node -> !drainReasons.containsKey(node)
+                        && !downNodes.contains(node)
+                        && !job.excluded.contains(node)
+                        && freeCpus(node, job.reservation) > 0)
+                .limit(job.nodeCount)
+                .toList();
+        if (chosen.size() == job.nodeCount) {
+            job.state = "RUNNING";
+            job.nodes = chosen;
+            job.startSeconds = now();
+            job.endSeconds = job.limitMinutes == 0 ? 0 : now() + 60 * job.limitMinutes;
+            if (job.sleepSeconds == 0) {
+                launcher.launch(job.report(now()));
+            }
+        }
+    }
+
+    /** Returns the CPUs that jobs have on a node. */
+    public int usedCpus(String node) {
+        return (int)
+                jobs.values().stream().filter(job -> job.nodes.contains(node)).count();
+    }
+
+    int freeCpus(String node, String reservation) {
+        int free = CPUS - usedCpus(node);
+        if (!reservation.isEmpty()) {
+            return Objects.requireNonNull(reservations.get(reservation)).nodes.contains(node) ? free : 0;
+        }
+        return free
+                - reservations.values().stream()
+                        .filter(reserved -> reserved.nodes.contains(node))
+                        .mapToInt(reserved -> reserved.cores == 0 ? CPUS : reserved.cores)
+                        .sum();
+    }
+
+    void requeue(ModelJob job, String cause) {
+        job.restarts++;
+        job.beginSeconds = now() + REQUEUE_DELAY_SECONDS;
+        job.startSeconds = 0;
+        job.endSeconds = 0;
+        job.preemptSeconds = 0;
+        leave(job, "PENDING", cause);
+    }
+
+    void end(ModelJob job, String state) {
+        leave(job, state, state);
+    }
+
+    private void leave(ModelJob job, String state, String cause) {
+        boolean wasRunning = job.is("RUNNING");
+        job.nextState = state;
+        job.state = job.nodes.isEmpty() ? state : "COMPLETING";
+        if (wasRunning) {
+            launcher.terminate(job.id, cause);
+        }
+    }
+
+    /** Follows the exit of the batch script of one allocation. */
+    public void scriptEnded(String id, int restarts, boolean hasSucceeded) {
+        if (get(id).is("RUNNING") && get(id).restarts == restarts) {
+            end(get(id), hasSucceeded ? "COMPLETED" : "FAILED");
+        }
+    }
+
+    /** Begins the grace time of a running job. */
+    public void preempt(String id, long graceSeconds) {
+        ModelJob job = get(id);
+        if (job.is("RUNNING") && job.preemptSeconds == 0) {
+            job.preemptSeconds = now();
+            job.endSeconds = now() + graceSeconds;
+        }
+    }
+
+    /** Takes a node out of service, and requeues its jobs. */
+    public void nodeFailed(String node) {
+        downNodes.add(node);
+        for (ModelJob job : jobs.values()) {
+            if (job.is("RUNNING") && job.nodes.contains(node)) {
+                if (job.isRequeueable) {
+                    requeue(job, "NODE_FAIL");
+                } else {
+                    end(job, "NODE_FAIL");
+                }
+            }
+        }
+    }
+
+    /** Follows the boot of a node. */
+    public void nodeReturned(String node) {
+        nodeFailed(node);
+        downNodes.remove(node);
+    }
+
+    /** Drains or resumes a node, as its daemon does. */
+    public void setDrained(String node, boolean isDrained) {
+        drainReasons.compute(node, (_, _) -> isDrained ? SlurmNode.OWN_REASON : null);
+    }
+
+    /** Returns whether a node is drained, and has no job. */
+    public boolean isEmptied(String node) {
+        return drainReasons.containsKey(node) && usedCpus(node) == 0;
+    }
+}
