@@ -166,11 +166,12 @@ class SlurmContractTest {
 
     @ParameterizedTest
     @EnumSource
-    void secondRequeueOfAWaitingJobIsRefused(Target target) throws IOException {
+    void requeueOfAWaitingJobChangesNothing(Target target) throws IOException {
         SlurmController slurm = use(target);
         SlurmJob job = requeued(slurm, false);
 
-        assertThrows(SlurmException.class, () -> slurm.requeue(job, false));
+        slurm.requeue(job, true);
+        assertFalse(read(job.id()).isHeld());
         assertEquals(1, read(job.id()).restarts());
     }
 
@@ -214,7 +215,7 @@ class SlurmContractTest {
         slurm.cancel(job.id());
         await(job.id(), SlurmJob::isOver);
 
-        assertThrows(SlurmException.class, () -> slurm.requeue(job, true));
+        slurm.requeue(job, true);
         assertThrows(SlurmException.class, () -> slurm.update(job, "TimeLimit=5"));
         assertEquals("CANCELLED", read(job.id()).state());
     }

@@ -24,7 +24,7 @@ class JobVerbsTest {
         try (SmallCluster cluster = new SmallCluster(directory).start("n1")) {
             cluster.awaitAllSeeEachOther("n1");
             Job part = PartSamples.FIRST.newPart(1);
-            cluster.jobMoves("n1").open.add(new JobMoves.OpenMove(part, "n3", Optional.empty()));
+            cluster.jobMoves("n1").begin(new JobMoves.OpenMove(part, "n3", Optional.empty()));
 
             String text = cluster.verb("n1", "drain", "n1", "--jobs", "--wait", "--deadline", "1s")
                     .err();
@@ -40,11 +40,11 @@ class JobVerbsTest {
         try (SmallCluster cluster = new SmallCluster(directory).start("n1").start("n2")) {
             cluster.awaitAllSeeEachOther("n1", "n2");
             ScriptedJobMoves moves = cluster.jobMoves("n1");
-            moves.open.add(new JobMoves.OpenMove(
+            moves.begin(new JobMoves.OpenMove(
                     new Job("j-a", "", "sh", 0, "root", 0, 2, 77, 1, 76, ""), "n3", Optional.of("n3 is silent")));
             JobMoves.OpenMove moving = new JobMoves.OpenMove(
                     new Job("j-b", "", "sh", 0, "root", 0, 2, 79, 1, 78, ""), "n3", Optional.empty());
-            moves.open.add(moving);
+            moves.begin(moving);
 
             SmallCluster.Said drain = cluster.verb("n2", "drain", "n1", "--jobs", "--wait", "--deadline", "1s");
             assertEquals(1, drain.status());
@@ -66,7 +66,7 @@ class JobVerbsTest {
                     () -> cluster.verb("n1", "nodes").out().contains("draining"));
             SmallCluster.Said again = cluster.verb("n1", "drain", "n1", "--jobs", "--wait", "--deadline", "1s");
             assertTrue(again.status() == 1 && again.err().contains("j-b"), again.err());
-            moves.open.clear();
+            moves.resolve("j-b", false);
             assertEquals(
                     0, cluster.verb("n1", "drain", "n1", "--jobs", "--wait").status());
         }

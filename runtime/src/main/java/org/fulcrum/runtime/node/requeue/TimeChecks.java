@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.JobStatus;
 import org.fulcrum.runtime.lifecycle.StepResult;
 import org.fulcrum.runtime.lifecycle.ports.Evictions;
@@ -48,6 +49,9 @@ record TimeChecks(SlurmContext context, Evictions evictions) {
         Optional<SlurmJob> found = job.keeperPid() == 0 && total.isEmpty()
                 ? Optional.empty()
                 : context.slurm().job(job.slurmId()).filter(candidate -> candidate.isOn(context.self()));
+        if (context.controller().status(job.id()).has(JobOperation.HANDOVER)) {
+            return SOON; // it has begun during the question, and owns the ticket
+        }
         if (found.isEmpty()) {
             return StepResult.FINAL;
         }

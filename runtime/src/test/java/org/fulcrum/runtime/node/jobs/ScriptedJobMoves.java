@@ -38,11 +38,19 @@ public class ScriptedJobMoves implements JobMoves {
 
     final Map<String, Integer> statusById = new ConcurrentHashMap<>();
     volatile BiConsumer<Job, String> onLeft = (_, _) -> {};
+    private volatile BiConsumer<String, Optional<Job>> onCopy = (_, _) -> {};
     private final Map<Integer, String> stubs = new ConcurrentHashMap<>();
 
     @Override
     public void start(JobHome home) {
         onLeft = home::left;
+        onCopy = home::setCopy;
+        open.forEach(move -> onCopy.accept(move.job().id(), Optional.of(move.job())));
+    }
+
+    public void begin(OpenMove move) {
+        open.add(move);
+        onCopy.accept(move.job().id(), Optional.of(move.job()));
     }
 
     @Override
@@ -88,6 +96,7 @@ public class ScriptedJobMoves implements JobMoves {
         if (!open.removeIf(move -> move.job().id().equals(jobId))) {
             throw new OperatorException("not-in-doubt", "not in doubt");
         }
+        onCopy.accept(jobId, Optional.empty());
     }
 
     @Override

@@ -130,9 +130,10 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
     }
 
     private void requeue(List<String> words) throws SlurmException {
-        ModelJob job = words.contains("Incomplete")
-                ? living(words.getLast())
-                : Objects.requireNonNull(model.jobs.get(words.getLast()));
+        ModelJob job = Objects.requireNonNull(model.jobs.get(words.getLast()));
+        if (words.contains("Incomplete") && !job.is("RUNNING")) {
+            return;
+        }
         require(job.isRequeueable, "Requested operation is presently disabled");
         require(!job.isQueued(), "Job is pending execution");
         model.requeue(job, "REQUEUED");
