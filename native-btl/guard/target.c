@@ -236,20 +236,40 @@ static bool find_path(struct target *target, int fd, struct stat *status)
 	return *target->path == '/';
 }
 
+static bool is_name_of(const char *path, const struct stat *file)
+{
+	struct stat named;
+
+	return lstat(path, &named) == 0 && is_same(&named, file);
+}
+
+/*
+ * Returns whether the path from a descriptor's link names its file, and removes a false mark. The kernel also marks a
+ * file as deleted when a network file system has only dropped its name from the cache.
+ */
+static bool confirm_name(char *path, const struct stat *file)
+{
+	char *mark = path + strlen(path) - strlen(deleted_mark);
+
+	if (mark <= path || strcmp(mark, deleted_mark) != 0 || is_name_of(path, file))
+		return true;
+	if (!is_name_of(strndupa(path, (size_t)(mark - path)), file))
+		return false;
+	*mark = '\0';
+	return true;
+}
+
 /* Takes over the descriptor. */
 static void find_open_file(struct target *target, int fd)
 {
-	struct stat status, named;
+	struct stat status;
 
 	if (find_path(target, fd, &status) && !is_ignored(target->path, fd)) {
-		char *mark = target->path + strlen(target->path) - strlen(deleted_mark);
-
 		target->status = status;
-		if (mark > target->path && strcmp(mark, deleted_mark) == 0 &&
-		    (lstat(target->path, &named) != 0 || !is_same(&named, &status)))
-			target->state = TARGET_NAMELESS;
-		else
+		if (confirm_name(target->path, &status))
 			complete(target, fd, &status, false);
+		else
+			target->state = TARGET_NAMELESS;
 	}
 	close(fd);
 }

@@ -106,6 +106,23 @@ class RollbackTest {
         }
     }
 
+    /** GlusterFS can bring an open file into this state without any call of the job. */
+    @Test
+    void openFileThatOnlyLooksDeletedStaysProtected(@TempDir Path base) throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("write('a', 'old'); fd = os.open('a', os.O_RDWR)");
+            program.run("os.link('a', 'b'); os.unlink('a'); os.rename('b', 'a')");
+            SortedMap<String, String> expected = program.tree();
+            long first = program.checkpoint();
+            program.run("assert os.readlink(f'/proc/self/fd/{fd}').endswith('(deleted)'); os.pwrite(fd, b'newer', 0)");
+            program.crash();
+
+            assertEquals(new Guard.State(true, ""), program.guard.state());
+            program.rollBack(first, PLAIN, () -> {});
+            assertEquals(expected, program.tree());
+        }
+    }
+
     /** The saved file is a copy on another file system, so it outlasts its return. */
     @Test
     void rollbackContinuesAfterItHasMadeADirectoryReadOnly(@TempDir Path base) throws IOException {
