@@ -100,7 +100,13 @@ public final class StoredSlurmJobs {
                 .map(ticket -> ticket.job().equals(Job.wholeId(job.id())))
                 .orElse(job.position() > 0
                         && found.demands().nodeCount() == job.parts().size()
-                        && isRecordOf(job, found));
+                        && (isRecordOf(job, found) || isFirstAllocationOf(job, found)));
+    }
+
+    /** A handover can fail before its requeue. Another job that has got the same id has started later. */
+    private static boolean isFirstAllocationOf(Job job, SlurmJob found) {
+        long startMillis = found.times().startSeconds() * 1000;
+        return found.owner().uid() == job.uid() && startMillis != 0 && startMillis <= job.startedMillis();
     }
 
     /** Returns a function that describes what a stored job waits for. Asks the controller at most once. */

@@ -191,8 +191,13 @@ final class RandomSchedule {
             return;
         }
         time.note("ROLLING REBOOT");
+        // No job ever finishes, so a part would wait for ever if the only other node is full.
+        boolean mayLackRoom = cluster.machines.size() == 3
+                && cluster.jobs.values().stream().mapToInt(job -> job.parts).sum() > 3;
         RebootUnderTest leader = new RebootUnderTest(
-                new RebootOrder(List.of("n1", "n2", "n3"), 1, oneIn(2), ""), cluster::machine, time.millis());
+                new RebootOrder(List.of("n1", "n2", "n3"), 1, oneIn(2) || mayLackRoom, ""),
+                cluster::machine,
+                time.millis());
         reboot = Optional.of(leader);
         new VirtualProcess(time, "leader").every(500, () -> {
             if (!leader.plan().hasEnded()) {

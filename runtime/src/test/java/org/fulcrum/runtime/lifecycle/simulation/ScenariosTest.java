@@ -152,6 +152,20 @@ class ScenariosTest {
     }
 
     @Test
+    void cancellationEndsThePartsThatAFailedHandoverHasStored() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 2, false);
+            onceAt(cluster, JobFaultPoint.JOB_STORED, machine -> machine.killDaemon(60_000));
+            cluster.move(first(job), "n3");
+            cluster.time.run(20_000);
+            assertTrue(cluster.store.has(job.partId(1)));
+            cluster.slurm.type("scancel", job.slurmId);
+
+            assertTrue(cluster.time.runUntil(60_000, () -> !cluster.store.has(job.partId(1))));
+        }
+    }
+
+    @Test
     void repeatedStepKeepsTheLimitThatAPersonHasSet() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 1, false);
