@@ -45,10 +45,17 @@ class ReferenceTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Object constant(String className, String field) throws ReflectiveOperationException {
-        Field constant = Class.forName("org.fulcrum.runtime." + className).getDeclaredField(field);
-        constant.setAccessible(true);
-        return Objects.requireNonNull(constant.get(null));
+    /** Reads a static field, or a field of its value, as in {@code DRAIN.limit}. */
+    private static Object constant(String className, String path) throws ReflectiveOperationException {
+        Class<?> type = Class.forName("org.fulcrum.runtime." + className);
+        Object value = type;
+        for (String name : path.split("\\.")) {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            value = Objects.requireNonNull(field.get(value));
+            type = value.getClass();
+        }
+        return value;
     }
 
     @Test
@@ -117,7 +124,7 @@ class ReferenceTest {
         "guests of one node, move.rules.Limits, MAX_GUESTS",
         "programs of one home node that are away, move.rules.Limits, MAX_AWAY",
         "moves that one home node carries out at a time, move.MovePerformer, MAX_MOVES",
-        "jobs that a drain moves at a time, node.jobs.JobDrain, MAX_IN_FLIGHT",
+        "jobs that a drain moves at a time, lifecycle.JobOperation, DRAIN.limit",
         "threads, move.rules.Limits, MAX_THREADS",
         "mappings, move.rules.Limits, MAX_MAPPINGS",
         "separate ranges of changed pages, move.rules.Limits, MAX_PAGE_RUNS",

@@ -34,9 +34,8 @@ class AnimationTest {
     private static final List<String> JOBS = List.of("primes", "monte-carlo", "sweep", "align", "render");
 
     /** A script of short commands, which load balancing migrates as a whole. */
-    private static final String SCRIPT =
-            "while :; do for n in $(seq 8000); do sum=$((sum + n)); done;"
-                    + " awk 'BEGIN { while (n++ < 1e6) sum += n }'; done";
+    private static final String SCRIPT = "while :; do for n in $(seq 8000); do sum=$((sum + n)); done;"
+            + " awk 'BEGIN { while (n++ < 1e6) sum += n }'; done";
 
     private final List<Path> pictures = new ArrayList<>();
 

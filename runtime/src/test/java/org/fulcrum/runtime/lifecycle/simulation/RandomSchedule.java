@@ -199,6 +199,9 @@ final class RandomSchedule {
                 cluster::machine,
                 time.millis());
         reboot = Optional.of(leader);
+        // A drain gives a job up after two failed handovers, until a person orders the drain again.
+        new VirtualProcess(time, "administrator")
+                .every(300_000, () -> cluster.machines.forEach(machine -> machine.setDrain(machine.drain)));
         new VirtualProcess(time, "leader").every(500, () -> {
             if (!leader.plan().hasEnded()) {
                 leader.step(time.millis());
