@@ -65,7 +65,7 @@ final class ChaosJob {
                 .requireSuccess();
         awaitProgress();
         if (lines("numbers").isEmpty()) {
-            throw new IOException("a job of the kind " + kind.label() + " has not started: " + lines("errors"));
+            throw new IOException("a job of the kind " + kind.label() + " has not started: " + errors());
         }
         id = lines("id").getFirst();
     }
@@ -134,7 +134,7 @@ final class ChaosJob {
                                     .count()
                             == Chaos.NODES.size();
                 },
-                () -> parts + " and the errors " + lines("errors"));
+                () -> parts + " and the errors " + errors());
         return parts.stream().map(part -> part.get("home").getAsString()).toList();
     }
 
@@ -160,7 +160,7 @@ final class ChaosJob {
         int before = lines("numbers").size();
         ChaosLab.await(
                 "the job in " + directory + " counts",
-                () -> lines("numbers").size() > before || !lines("errors").isEmpty(),
+                () -> lines("numbers").size() > before || !errors().isEmpty(),
                 () -> before + " numbers, and the caller's status " + lines("status"));
     }
 
@@ -231,13 +231,13 @@ final class ChaosJob {
         ChaosLab.await(
                 "the caller of job " + id + " gets a status",
                 () -> !lines("status").isEmpty(),
-                () -> lines("errors"));
+                () -> errors());
         return wrongStatus("the caller", lines("status").getFirst());
     }
 
     /** Returns the job's errors, or its first wrong number. */
     Optional<String> wrongOutput() {
-        List<String> errors = lines("errors");
+        List<String> errors = errors();
         if (!errors.isEmpty()) {
             return Optional.of("job " + id + ": " + String.join("\n  ", errors));
         }
@@ -246,5 +246,12 @@ final class ChaosJob {
                 .filter(n -> !numbers.get(n - 1).equals(Integer.toString(n)))
                 .mapToObj(n -> "job " + id + ": line " + n + " is " + numbers.get(n - 1))
                 .findFirst();
+    }
+
+    /** A job network warns at its start if pasta is not installed. No job of a chaos run needs pasta. */
+    private List<String> errors() {
+        return lines("errors").stream()
+                .filter(line -> !line.contains("install pasta"))
+                .toList();
     }
 }
