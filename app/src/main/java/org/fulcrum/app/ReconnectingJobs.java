@@ -2,13 +2,10 @@ package org.fulcrum.app;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
-import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
@@ -21,28 +18,8 @@ record ReconnectingJobs(ReconnectingConnection connections) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return connections.ask(connection -> connection.jobs().explain(job, to));
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
-        return connections.ask(connection -> connection.jobs().move(job, to));
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
-        return connections.ask(connection -> connection.jobs().hibernate(job, nohup));
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
-        return connections.ask(connection -> connection.jobs().resume(job, to, acceptsChangedFiles));
-    }
-
-    @Override
-    public CompletableFuture<String> cancel(JobKey job) {
-        return connections.ask(connection -> connection.jobs().cancel(job));
+    public <R> CompletableFuture<R> send(JobOrder<R> order) {
+        return connections.ask(connection -> connection.jobs().send(order));
     }
 
     @Override
@@ -53,11 +30,6 @@ record ReconnectingJobs(ReconnectingConnection connections) implements Jobs {
     @Override
     public CompletableFuture<String> cancelResume(String node, String id) {
         return connections.ask(connection -> connection.jobs().cancelResume(node, id));
-    }
-
-    @Override
-    public CompletableFuture<Integer> signal(JobKey job, int signal) {
-        return connections.ask(connection -> connection.jobs().signal(job, signal));
     }
 
     @Override

@@ -14,13 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
-import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
@@ -140,38 +138,31 @@ public final class ScriptedJobs implements Jobs {
     }
 
     @Override
-    public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return ask("explain " + job.id() + " " + to.word(), Verdict.class);
+    public <R> CompletableFuture<R> send(JobOrder<R> order) {
+        String id = order.job().id();
+        return ask(
+                switch (order) {
+                    case JobOrder.Explain o -> "explain " + subject(id, o.isForAllParts()) + " " + o.to();
+                    case JobOrder.Migrate o -> "move " + id + " " + o.to();
+                    case JobOrder.Hibernate o ->
+                        "hibernate " + subject(id, o.isForAllParts()) + (o.nohup() ? " nohup" : "");
+                    case JobOrder.Checkpoint _ -> "checkpoint " + id;
+                    case JobOrder.Resume o ->
+                        "resume " + subject(id, o.isForAllParts()) + " " + o.to()
+                                + (o.acceptsChangedFiles() ? " force" : "");
+                    case JobOrder.Signal o -> "signal " + subject(id, o.isForAllParts()) + " " + o.signal();
+                    case JobOrder.Cancel o -> "cancel " + subject(id, o.isForAllParts());
+                },
+                order.resultType());
     }
 
-    @Override
-    public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
-        return ask("move " + job.id() + " " + to.word(), MoveResult.class);
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
-        return ask("hibernate " + job.id() + (nohup ? " nohup" : ""), MoveResult.class);
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
-        return ask("resume " + job.id() + " " + to.word() + (acceptsChangedFiles ? " force" : ""), MoveResult.class);
-    }
-
-    @Override
-    public CompletableFuture<String> cancel(JobKey job) {
-        return ask("cancel " + job.id(), String.class);
+    private static String subject(String id, boolean isForAllParts) {
+        return isForAllParts ? "all of " + id : id;
     }
 
     @Override
     public CompletableFuture<String> cancelResume(String node, String id) {
         return ask("cancel " + id + " " + node, String.class);
-    }
-
-    @Override
-    public CompletableFuture<Integer> signal(JobKey job, int signal) {
-        return ask("signal " + job.id() + " " + signal, Integer.class);
     }
 
     @Override

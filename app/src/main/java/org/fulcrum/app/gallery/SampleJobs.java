@@ -14,9 +14,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -143,14 +142,15 @@ final class SampleJobs implements Jobs {
     }
 
     @Override
-    public CompletableFuture<String> cancel(JobKey job) {
-        return SampleOperator.refuse();
-    }
-
-    @Override
-    public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return CompletableFuture.completedFuture(
-                Verdict.of(List.of(), bytesById.getOrDefault(job.id(), 0L), 180).withTotalMillis(6_400));
+    public <R> CompletableFuture<R> send(JobOrder<R> order) {
+        return order instanceof JobOrder.Explain
+                ? CompletableFuture.completedFuture(order.resultType()
+                        .cast(Verdict.of(
+                                        List.of(),
+                                        bytesById.getOrDefault(order.job().id(), 0L),
+                                        180)
+                                .withTotalMillis(6_400)))
+                : SampleOperator.refuse();
     }
 
     @Override
@@ -181,27 +181,7 @@ final class SampleJobs implements Jobs {
     }
 
     @Override
-    public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
-        return SampleOperator.refuse();
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
-        return SampleOperator.refuse();
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
-        return SampleOperator.refuse();
-    }
-
-    @Override
     public CompletableFuture<String> cancelResume(String node, String id) {
-        return SampleOperator.refuse();
-    }
-
-    @Override
-    public CompletableFuture<Integer> signal(JobKey job, int signal) {
         return SampleOperator.refuse();
     }
 

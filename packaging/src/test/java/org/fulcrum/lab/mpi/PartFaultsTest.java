@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
@@ -145,6 +146,55 @@ class PartFaultsTest {
             lab.on("n1");
             lab.on("n2");
         }
+    }
+
+    @Test
+    void storedPartResumesAfterTheLeaderOfAHibernationHasDied() throws IOException {
+        NodeRuntime leader = new NodeRuntime(lab, "n1");
+        try (PartsJob job = startStream()) {
+            CompletableFuture<Lab.CommandResult> order =
+                    leader.holdAt(JobFaultPoint.JOB_FROZEN, () -> startHibernation(job));
+            awaitStoredSecondPart(job);
+            leader.kill();
+            Files.delete(leader.heldFile());
+            leader.restartAfterEnd(NODES);
+
+            assertEquals(1, order.join().status());
+            job.awaitState("running");
+            assertEquals(List.of("n1", "n2"), job.homes());
+            job.assertStreamIsWhole();
+        }
+    }
+
+    @Test
+    void leaderTakesAHibernationBackAfterItsSenderHasDied() throws IOException {
+        NodeRuntime leader = new NodeRuntime(lab, "n1");
+        NodeRuntime sender = new NodeRuntime(lab, "n3");
+        try (PartsJob job = startStream()) {
+            CompletableFuture<Lab.CommandResult> unusedOrder =
+                    leader.holdAt(JobFaultPoint.JOB_FROZEN, () -> startHibernation(job));
+            awaitStoredSecondPart(job);
+            sender.kill();
+            sender.restartAfterEnd(NODES);
+            job.order("cancel", job.id()).requireSuccess();
+            Files.delete(leader.heldFile());
+
+            job.awaitState("running");
+            job.assertStreamIsWhole();
+        }
+    }
+
+    private CompletableFuture<Lab.CommandResult> startHibernation(PartsJob job) {
+        return CompletableFuture.supplyAsync(
+                () -> lab.fulcrum("n3", "hibernate", job.id(), "--nohup"), Thread::startVirtualThread);
+    }
+
+    private void awaitStoredSecondPart(PartsJob job) {
+        Waits.until(
+                "the second part is stored",
+                PartsJob.TIMEOUT,
+                () -> job.homes().getLast().isEmpty(),
+                job::homes);
     }
 
     @Test

@@ -40,26 +40,41 @@ public interface Jobs {
     /** Returns the jobs of one node that the user may see. */
     CompletableFuture<HomeJobs> ofNode(String node);
 
+    /** Sends an order to its leader. The default methods below are short forms for a single part. */
+    <R> CompletableFuture<R> send(JobOrder<R> order);
+
     /** Checks whether a job can get a new home. The node {@link MoveCost#STORAGE} stands for a hibernation. */
-    CompletableFuture<Verdict> explain(JobKey job, Destination to);
+    default CompletableFuture<Verdict> explain(JobKey job, Destination to) {
+        return send(new JobOrder.Explain(job, false, to.word(), false, false));
+    }
 
     /** Gives a job a new home. */
-    CompletableFuture<MoveResult> move(JobKey job, Destination to);
+    default CompletableFuture<MoveResult> move(JobKey job, Destination to) {
+        return send(new JobOrder.Migrate(job, to.word(), false, false, 0));
+    }
 
     /** Stores a job in the checkpoint directory. With {@code nohup}, the job loses the streams of its caller. */
-    CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup);
+    default CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
+        return send(new JobOrder.Hibernate(job, false, nohup));
+    }
 
     /** Lets a stored job continue on a node. A job of Slurm takes only {@link Destination.Best}. */
-    CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles);
+    default CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
+        return send(new JobOrder.Resume(job, false, to.word(), acceptsChangedFiles, false));
+    }
 
     /** Cancels the move or the handover of a job that has processes, and returns its target. */
-    CompletableFuture<String> cancel(JobKey job);
+    default CompletableFuture<String> cancel(JobKey job) {
+        return send(new JobOrder.Cancel(job, false));
+    }
 
     /** Cancels the resume of a job on a node, and returns the name of that node. */
     CompletableFuture<String> cancelResume(String node, String id);
 
     /** Sends a signal to the processes of a job, and returns their number. */
-    CompletableFuture<Integer> signal(JobKey job, int signal);
+    default CompletableFuture<Integer> signal(JobKey job, int signal) {
+        return send(new JobOrder.Signal(job, false, signal));
+    }
 
     /**
      * Returns the preview of {@link #drain}. {@code rebootOrder} has the nodes of a planned rolling reboot, or is

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.api;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -92,6 +93,13 @@ public sealed interface MoveResult {
                 Stream.concat(a.warnings().stream(), b.warnings().stream())
                         .distinct()
                         .toList());
+    }
+
+    /** Returns one result for moves that run at the same time. */
+    static CompletableFuture<MoveResult> together(List<CompletableFuture<MoveResult>> moves) {
+        return moves.stream()
+                .reduce((a, b) -> a.thenCombine(b, MoveResult::plus))
+                .orElseThrow();
     }
 
     private static String names(String some, String next) {

@@ -15,6 +15,9 @@ public enum JobOperation {
     ARRIVAL(Subject.NONE, 4, 0, 0),
     /** Gives a new protected job its guard. */
     FIRST_GUARD(Subject.NONE),
+    /** Resumes the stored parts of a job whose other parts run. */
+    PART_REPAIR(Subject.NONE),
+
     /** Finds a new home for a job of a drained node. */
     DRAIN(Subject.RUNNING_JOB, 4, 1, 30),
     /** Finds a node for a stored job that resumes automatically. */
@@ -25,6 +28,9 @@ public enum JobOperation {
     TIME_CHECK(Subject.RUNNING_JOB, 1, 5, 5),
     /** Writes a checkpoint that is due. More than two at once would only lengthen each other's pauses. */
     PROTECTION(Subject.RUNNING_JOB, 2, 0, 0),
+    /** Stores or resumes all parts of a job, on its leader. */
+    PART_TRANSFER(Subject.NONE),
+
     /** Reserves a job for one migration, with all its attempts, or for one signal. */
     ORDER(Subject.NONE),
     /** The engine moves the job to a node or into storage. */

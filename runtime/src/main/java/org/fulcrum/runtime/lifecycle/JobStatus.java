@@ -61,6 +61,7 @@ public record JobStatus(
     public boolean needsNode() {
         return running.isPresent()
                 || copy.isPresent()
+                || has(JobOperation.PART_TRANSFER)
                 || has(JobOperation.ORDER)
                 || has(JobOperation.TRANSFER)
                 || has(JobOperation.HANDOVER);

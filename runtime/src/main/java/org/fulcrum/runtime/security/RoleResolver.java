@@ -42,6 +42,17 @@ public record RoleResolver(
                 claimed.name(), here.includes(claimed.role()) ? claimed.role() : here, peer.name(), claimed.uid());
     }
 
+    /**
+     * Returns a verified caller as this node must state it to other nodes. They do not see a person's certificate, and
+     * would lower its role to that of the account. So this node vouches for such a role with the user id of root.
+     */
+    public Caller forwarded(Caller caller) {
+        return Role.OWNER.includes(caller.role())
+                        || roleOf(accountOf(caller.uid())).includes(caller.role())
+                ? caller
+                : new Caller(caller.name(), caller.role(), caller.node(), 0);
+    }
+
     /** Returns whether a local user may see the programs of other users. */
     public boolean isViewer(int uid) {
         return isViewer(() -> accountOf(uid));

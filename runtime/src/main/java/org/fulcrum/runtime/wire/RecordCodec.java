@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.postal.codec.FrameWriter;
 
@@ -107,7 +108,7 @@ public final class RecordCodec {
             return named(in, declared.getEnumConstants(), constant -> ((Enum<?>) constant).name());
         }
         if (declared.isInterface()) {
-            return readRecord(in, named(in, declared.getPermittedSubclasses(), Class::getSimpleName));
+            return readRecord(in, named(in, kindsOf(declared).toArray(Class<?>[]::new), Class::getSimpleName));
         }
         return switch (declared.getSimpleName()) {
             case "int", "Integer" -> in.int32();
@@ -117,6 +118,12 @@ public final class RecordCodec {
             case "byte[]" -> in.bytes(MAX_BYTES);
             default -> readRecord(in, declared);
         };
+    }
+
+    private static Stream<Class<?>> kindsOf(Class<?> type) {
+        return type.isInterface()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(RecordCodec::kindsOf)
+                : Stream.of(type);
     }
 
     private static <T> T named(FrameReader in, T[] choices, Function<T, String> nameOf) throws IOException {

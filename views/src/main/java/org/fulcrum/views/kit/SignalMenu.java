@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import javafx.scene.control.MenuButton;
 import javafx.scene.control.MenuItem;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.part.ConsoleOrders;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;
@@ -32,7 +32,7 @@ public final class SignalMenu extends MenuButton {
         /** Sends this signal to all parts of a job, and shows a notice with the result. */
         public void send(JobEntry job, Jobs jobs, Notice.Board notices, Executor fxThread) {
             Answer.deliver(
-                    job.wholeJob().signal(new ConsoleOrders(jobs), number),
+                    jobs.send(new JobOrder.Signal(job.wholeKey(), job.hasParts(), number)),
                     fxThread,
                     count -> notices.show(Notice.of(
                             Notice.Tone.NEUTRAL,

@@ -4,8 +4,11 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.wire.JobOrderCodec;
 
 /** A {@link JobRequest} on the wire. All kinds have the same fields there, because release 0.2 reads them so. */
 record JobRequestFields(Kind kind, String job, int pid, String text, int number, boolean first, boolean second) {
@@ -41,7 +44,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
         SURVEY_SLURM,
         HAND_OVER,
         STORE_PARTS,
-        CHECKPOINT
+        CHECKPOINT,
+        LEAD
     }
 
     private JobRequestFields(Kind kind, String job, String text) {
@@ -58,6 +62,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
 
     static JobRequestFields of(JobRequest request) {
         return switch (request) {
+            case JobRequest.Lead r -> new JobRequestFields(Kind.LEAD, "", JobOrderCodec.encode(r.order()));
             case JobRequest.ListJobs r -> new JobRequestFields(Kind.LIST, r.job(), "");
             case JobRequest.Identify r -> new JobRequestFields(Kind.IDENTIFY, "", r.pid(), "", 0, false, false);
             case JobRequest.Explain r -> new JobRequestFields(Kind.EXPLAIN, r.move(), 0);
@@ -109,6 +114,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
         JobRequest.Move move = new JobRequest.Move(job, pid, text, first, second);
         JobRequest.DrainOptions drain = new JobRequest.DrainOptions(number, first, second);
         return switch (kind) {
+            case LEAD -> new JobRequest.Lead(order());
             case LIST -> new JobRequest.ListJobs(job);
             case IDENTIFY -> new JobRequest.Identify(pid);
             case EXPLAIN -> new JobRequest.Explain(move);
@@ -139,6 +145,14 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case PREEMPT -> new JobRequest.Preempt(job);
             case REBOOT -> new JobRequest.Reboot(numbered(STEPS), text);
         };
+    }
+
+    private JobOrder<?> order() {
+        try {
+            return JobOrderCodec.decode(text);
+        } catch (OperatorException e) {
+            throw new KryoException(e.getMessage(), e);
+        }
     }
 
     private <T> T numbered(List<T> constants) {

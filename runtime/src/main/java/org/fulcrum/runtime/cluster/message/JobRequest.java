@@ -1,15 +1,34 @@
 package org.fulcrum.runtime.cluster.message;
 
 import java.util.List;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.security.Caller;
 
 /** A question or an order about jobs, for one node. */
 public sealed interface JobRequest {
+    /** Returns the request that carries an order out for one part. The order needs the permission of that request. */
+    static JobRequest forPart(JobOrder<?> order, JobKey part) {
+        String id = part.id();
+        int pid = part.pid();
+        return switch (order) {
+            case JobOrder.Explain o -> new Explain(new Move(id, pid, o.to(), o.nohup(), o.allowsCpuMismatch()));
+            case JobOrder.Migrate o ->
+                new Migrate(new Move(id, pid, o.to(), o.nohup(), o.allowsCpuMismatch()), o.pauseMillis());
+            case JobOrder.Hibernate o -> new Hibernate(id, pid, o.nohup());
+            case JobOrder.Checkpoint _ -> new Checkpoint(id, pid);
+            case JobOrder.Resume o -> new Resume(id, o.to(), o.acceptsChangedFiles(), o.allowsCpuMismatch());
+            case JobOrder.Signal o -> pid == 0 ? new KillStored(id, o.signal()) : new Kill(id, pid, o.signal());
+            case JobOrder.Cancel _ -> pid == 0 ? new CancelResume(id) : new CancelHandover(id, pid);
+        };
+    }
+
     /** Returns whether the answer may take longer than the timeout of a question. */
     default boolean isSlow() {
-        return this instanceof Explain
+        return this instanceof Lead
+                || this instanceof Explain
                 || this instanceof Migrate
                 || this instanceof DrainPlan
                 || this instanceof Resolve
@@ -17,9 +36,22 @@ public sealed interface JobRequest {
                 || this instanceof Reboot;
     }
 
+    /** Returns whether this is one of the requests into which a leader turns an order. */
+    default boolean isForOnePart() {
+        return this instanceof Explain
+                || this instanceof Migrate
+                || this instanceof Kill
+                || this instanceof KillStored
+                || this instanceof Hibernate
+                || this instanceof Checkpoint
+                || this instanceof Resume
+                || this instanceof CancelHandover;
+    }
+
     /** Returns whether a node of release 0.2 can read the request. */
     default boolean isOfRelease02() {
-        return !(this instanceof OfStorage
+        return !(this instanceof Lead
+                || this instanceof OfStorage
                 || this instanceof CancelHandover
                 || this instanceof Preempt
                 || this instanceof SurveySlurm
@@ -49,6 +81,9 @@ public sealed interface JobRequest {
 
     /** Returns the id of the job of a process. */
     record Identify(int pid) implements JobRequest {}
+
+    /** Lets the node lead an order. The node then sends the requests for single parts. */
+    record Lead(JobOrder<?> order) implements JobRequest {}
 
     /** Examines a move. */
     record Explain(Move move) implements JobRequest {}

@@ -243,10 +243,19 @@ public final class NodeRequests implements Peers, AutoCloseable {
 
     /** Returns false if a node is known to run a release without stored jobs. */
     public boolean storesJobs(String node) {
+        return mayBeNewerThan(NodeRelease.V0_2, node);
+    }
+
+    /** Returns false if a node is known to run a release that cannot read {@link JobRequest.Lead}. */
+    public boolean leadsOrders(String node) {
+        return mayBeNewerThan(NodeRelease.V0_3, node);
+    }
+
+    private boolean mayBeNewerThan(NodeRelease release, String node) {
         return directory
                 .address(node)
                 .flatMap(NodeAddress::releaseOf)
-                .map(NodeRelease.V0_2::isBefore)
+                .map(release::isBefore)
                 .orElse(true);
     }
 

@@ -20,13 +20,16 @@ public final class LeaseExpiry {
 
     private final Map<String, Sighting> byDirectory = new HashMap<>();
 
-    /** Notes the lease that a listing has shown before {@code nowNanos}. Returns whether its job can no longer run. */
-    public boolean hasEnded(String directory, ImageLease lease, Duration timeout, long nowNanos) {
+    /**
+     * Notes the lease that a listing has shown, and returns whether its job can no longer run. A listing can be slow.
+     * So a new lease counts from now, and an unchanged lease only up to the start of the listing.
+     */
+    public boolean hasEnded(String directory, ImageLease lease, Duration timeout, long startNanos, long nowNanos) {
         Sighting first = byDirectory.merge(
                 directory,
                 new Sighting(lease, nowNanos, nowNanos + timeout.toNanos() + timeout.toNanos() / 4),
                 (earlier, now) -> earlier.lease.equals(now.lease) ? earlier : now);
-        return lease.expires() && nowNanos - first.endNanos >= 0;
+        return lease.expires() && startNanos - first.endNanos >= 0;
     }
 
     /**

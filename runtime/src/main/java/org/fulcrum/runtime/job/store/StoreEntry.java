@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.store;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
@@ -28,6 +29,10 @@ public record StoreEntry(
         boolean isUnreadable) {
     /** The owner of an entry whose status cannot be read. */
     static final JobUser UNKNOWN_OWNER = new JobUser(-1, -1, List.of());
+
+    /** Sorts the entries of one job by their epochs. An entry without a label is first. */
+    public static final Comparator<StoreEntry> BY_EPOCH = Comparator.comparingLong(
+            entry -> entry.label.map(found -> found.job().epoch()).orElse(0L));
 
     /** Throws if one of some entries is unreadable, so that the caller does not take a job for absent. */
     public static void requireReadable(List<StoreEntry> entries) throws OperatorException {

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.lifecycle.ports;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.MoveResult;
@@ -30,6 +31,9 @@ public interface SiteNodes {
 
     /** Like {@link #livingHome}, but empty while the job moves. */
     Optional<String> settledHome(String jobId);
+
+    /** Asks the nodes where the parts of a job are, by their ids. An unknown part may be missing. */
+    Map<String, PartPlace> placesOfParts(String jobId);
 
     /**
      * Asks the nodes for the last epoch in which a job has had a home; 0 if none knows the job.

@@ -1,8 +1,11 @@
 package org.fulcrum.runtime.lifecycle.ports;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.store.StoreEntry;
 
 /** The images in the checkpoint directory, as the steps of Slurm jobs use them. Thread-safe. */
@@ -12,6 +15,24 @@ public interface StoredImages {
      * one job.
      */
     List<StoreEntry> entries(String id) throws OperatorException;
+
+    /**
+     * Returns the latest image of a stored job. Only a sealed label counts, because any user can create a directory.
+     */
+    default Optional<StoreEntry> imageOf(String id) throws OperatorException {
+        return entries(id).stream()
+                .filter(entry -> entry.isJob() && entry.label().isPresent())
+                .max(StoreEntry.BY_EPOCH);
+    }
+
+    /** Returns the ids of a job's further parts that are stored. */
+    default List<String> storedFurtherParts(Job first) throws OperatorException {
+        List<String> stored = new ArrayList<>();
+        for (int position = 1; position < first.parts().size(); position++) {
+            imageOf(first.idOfPart(position)).map(StoreEntry::jobId).ifPresent(stored::add);
+        }
+        return stored;
+    }
 
     /** Resumes a job that Slurm has started on this node, and records the event. */
     MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles) throws OperatorException;

@@ -72,6 +72,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
 
     private static Operation ofJobs(String node, JobRequest request) {
         return switch (request) {
+            case JobRequest.Lead r ->
+                ofJobs(node, JobRequest.forPart(r.order(), r.order().job()));
             case JobRequest.Free r -> on(Action.DRAIN, node, "free " + r.subject());
             case JobRequest.SlurmLimits r -> on(Action.NODE_REQUEST, node, "limits of job " + r.job());
             case JobRequest.ListJobs _, JobRequest.Identify _, JobRequest.Overview _, JobRequest.ListStored _ ->

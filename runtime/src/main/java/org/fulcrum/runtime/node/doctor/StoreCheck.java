@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.node.config.Diagnosis;
 import org.fulcrum.runtime.node.config.Diagnosis.Level;
-import org.fulcrum.runtime.node.jobs.JobJson;
 import org.fulcrum.runtime.node.jobs.StoreReport;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
 import org.fulcrum.runtime.node.socket.LocalClient;
 
 /** Compares how the nodes see the checkpoint directory and the key of its seal. */

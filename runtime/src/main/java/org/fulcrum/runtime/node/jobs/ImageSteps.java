@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.node.jobs;
 
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * @param targets chooses among all open nodes, including this one
  */
 record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implements StoredImages {
-    private static final Logger LOG = LoggerFactory.getLogger(StoredJobs.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ImageSteps.class);
 
     private static final JobStorage.ResumeOptions FIRST_RESUME =
             new JobStorage.ResumeOptions(true, false, MoveCause.PLACEMENT);
@@ -62,8 +61,7 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
         StoreEntry entry = (id.isEmpty() ? List.<StoreEntry>of() : entries(id))
                 .stream()
                         .filter(StoreEntry::isJob)
-                        .max(Comparator.comparingLong(found ->
-                                found.label().map(label -> label.job().epoch()).orElse(0L)))
+                        .max(StoreEntry.BY_EPOCH)
                         .orElseThrow(() -> new OperatorException(
                                 "not-stored", "job " + id + " is not stored; see `fulcrum jobs`"));
         caller.requireControlOf("job " + id, entry.user().uid());

@@ -7,10 +7,13 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.node.requeue.Requeues;
 import org.fulcrum.runtime.node.requeue.SlurmJobs;
 import org.fulcrum.runtime.node.requeue.SlurmPorts;
+import org.fulcrum.runtime.wire.RecordStore;
 
 /**
  * The observers and steps that a node's controller uses. A real node and a simulated one connect them in the same way.
@@ -23,7 +26,8 @@ record JobLifecycle(
         StoredJobs stored,
         StoreWatch storeWatch,
         ProtectionStarts protectionStarts,
-        ProtectedJobs protection) {
+        ProtectedJobs protection,
+        PartTransfers partTransfers) {
     /**
      * The other parts of the node.
      *
@@ -33,6 +37,7 @@ record JobLifecycle(
     record Parts(
             JobEvents events,
             UnguardedJobs unguarded,
+            RecordStore<PartTransfer> partTransfers,
             StoreWatch.Fence fence,
             JobMoveTimes times,
             Predicate<String> awaitsReboot,
@@ -66,7 +71,8 @@ record JobLifecycle(
                 new StoredJobs(ports, images, parts.userNames, slurm.stored()),
                 storeWatch,
                 starts,
-                new ProtectedJobs(ports, parts.events, starts, slurm.protection(), storeWatch));
+                new ProtectedJobs(ports, parts.events, starts, slurm.protection(), storeWatch),
+                new PartTransfers(ports, parts.partTransfers));
     }
 
     /** Slurm is first, because the other rules must see the handovers of the previous daemon. */
@@ -75,6 +81,7 @@ record JobLifecycle(
         drain.start();
         storeWatch.start();
         protection.start();
+        partTransfers.start();
     }
 
     /** Must precede the start of a job at its new home. */

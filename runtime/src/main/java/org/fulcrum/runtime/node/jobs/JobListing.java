@@ -19,6 +19,8 @@ import org.fulcrum.runtime.linux.proc.CommandLine;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.WaitStatus;
 import org.fulcrum.runtime.move.process.ProcessStatus;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
+import org.fulcrum.runtime.node.jobs.survey.SiteJobs;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +41,10 @@ record JobListing(
         Function<String, AwayUsage> usageAway,
         Function<Job, Optional<String>> waits,
         Function<Job, ProtectionState> protections) {
-    /** Selects the running jobs whose checkpoints fail, in place of an id. A node of release 0.3 finds no such job. */
-    static final String UNPROTECTED = "*unprotected";
 
     /** Returns the jobs that a reader may see: the job with this id, or all jobs if the id is empty. */
     List<JobRow> rows(String id, Visibility view) {
-        if (id.equals(UNPROTECTED)) {
+        if (id.equals(SiteJobs.UNPROTECTED)) {
             return registry.running().stream()
                     .filter(job -> view.seesProgramsOf(job.uid())
                             && protections.apply(job).problem().isPresent()

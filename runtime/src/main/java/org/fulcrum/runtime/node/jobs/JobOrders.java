@@ -17,6 +17,7 @@ import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.linux.proc.Privileges;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
+import org.fulcrum.runtime.node.jobs.survey.SiteJobs;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 

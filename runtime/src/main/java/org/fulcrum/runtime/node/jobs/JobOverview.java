@@ -23,6 +23,7 @@ import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Preflight;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 import org.fulcrum.runtime.node.membership.Visibility;
 
 /** Describes the jobs of this node for consoles, with their ranks and obstacles. Thread-safe. */

@@ -5,12 +5,19 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
+import org.fulcrum.runtime.api.JobOrder;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
+import org.fulcrum.runtime.node.jobs.order.JobAccess;
+import org.fulcrum.runtime.node.jobs.order.OrderLeader;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.requeue.SlurmJobs;
 import org.fulcrum.runtime.node.socket.ApiJson;
@@ -26,6 +33,7 @@ record JobRequests(
         JobListing listing,
         JobOverview overview,
         JobOrders orders,
+        PartTransfers partTransfers,
         DrainRequests drain,
         StoredJobs stored,
         StoreWatch storeWatch,
@@ -56,6 +64,7 @@ record JobRequests(
 
     private ControlMessage.Answer carryOut(long id, JobRequest request, Caller caller) throws OperatorException {
         return switch (request) {
+            case JobRequest.Lead r -> lead(id, r.order(), caller);
             case JobRequest.ListJobs r -> json(id, listing.rows(r.job(), viewOf(caller)));
             case JobRequest.Overview _ ->
                 forConsole(
@@ -106,6 +115,13 @@ record JobRequests(
             case JobRequest.Reboot r ->
                 json(id, parts.reboots().answer(r, caller, () -> drain.switchOffNeeds(userNames), drain::blockers));
         };
+    }
+
+    private ControlMessage.Answer lead(long id, JobOrder<?> order, Caller caller) throws OperatorException {
+        JobAccess site = new SiteJobAccess(
+                parts.membership(), viewOf(parts.access().people().forwarded(caller)), "");
+        Object result = new OrderLeader(site, partTransfers::lead).carryOut(order);
+        return result instanceof MoveResult move ? new ControlMessage.MoveEnded(id, move) : forConsole(id, result);
     }
 
     private HomeJobs.Traits traits() {

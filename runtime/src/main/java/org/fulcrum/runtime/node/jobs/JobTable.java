@@ -17,6 +17,7 @@ import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.sys.DurableFiles;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

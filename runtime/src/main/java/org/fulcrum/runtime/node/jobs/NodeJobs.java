@@ -17,6 +17,8 @@ import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.move.Engine;
@@ -25,6 +27,7 @@ import org.fulcrum.runtime.node.archive.JobSource;
 import org.fulcrum.runtime.node.archive.NodeArchive;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.fence.Fencing;
+import org.fulcrum.runtime.node.jobs.survey.SiteJobs;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.reboot.NodeReboots;
 import org.fulcrum.runtime.node.requeue.SlurmJobs;
@@ -43,6 +46,7 @@ import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Account;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.wire.RecordFiles;
 import org.fulcrum.runtime.work.SystemWork;
 
 /** Connects the parts that handle the jobs of a node. Thread-safe. */
@@ -117,6 +121,11 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 new JobLifecycle.Parts(
                         events,
                         new UnguardedJobs(config.current().runDirectory()),
+                        new RecordFiles<>(
+                                config.current().stateDirectory().resolve("part-transfers"),
+                                ".transfer",
+                                PartTransfer.class,
+                                PartTransfers.RECORD_VERSION),
                         fencing::tend,
                         new JobMoveTimes(
                                 () -> site.nodes().stream().flatMap(row -> row.report().activities().stream())),
@@ -167,6 +176,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 listing,
                 overview,
                 orders,
+                lifecycle.partTransfers(),
                 drain,
                 lifecycle.stored(),
                 storeWatch(),

@@ -5,6 +5,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 
 /**
  * The protection of one job at one moment, as its home node knows it. Does no I/O.

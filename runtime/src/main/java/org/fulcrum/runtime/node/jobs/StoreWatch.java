@@ -239,15 +239,13 @@ public final class StoreWatch {
         return hasExpired;
     }
 
-    /** A listing can be slow. So a new lease counts from its end, and an unchanged lease only up to its start. */
     private Optional<ListedCheckpoint> checkpointIn(StoreEntry entry, long startNanos) {
         return entry.label()
                 .filter(label -> !label.checkpoint().isEmpty())
                 .flatMap(label -> entry.lease().map(lease -> {
                     Duration timeout =
                             Duration.ofMillis(label.checkpoint().getFirst().leaseMillis());
-                    boolean hasEnded = leases.hasEnded(entry.name(), lease, timeout, clock.nanos())
-                            && leases.hasEnded(entry.name(), lease, timeout, startNanos);
+                    boolean hasEnded = leases.hasEnded(entry.name(), lease, timeout, startNanos, clock.nanos());
                     return new ListedCheckpoint(
                             entry, label, lease, hasEnded, leases.isOverdue(entry.name(), timeout, startNanos));
                 }));
@@ -258,11 +256,7 @@ public final class StoreWatch {
         // Anybody can make a directory with the id of a job, but not its label.
         forConsoles.stream()
                 .filter(entry -> entry.label().isPresent())
-                .forEach(entry -> byJob.merge(
-                        entry.jobId(),
-                        entry,
-                        BinaryOperator.maxBy(Comparator.comparingLong(
-                                found -> found.label().orElseThrow().job().epoch()))));
+                .forEach(entry -> byJob.merge(entry.jobId(), entry, BinaryOperator.maxBy(StoreEntry.BY_EPOCH)));
         ports.controller()
                 .listed(
                         byJob.isEmpty()

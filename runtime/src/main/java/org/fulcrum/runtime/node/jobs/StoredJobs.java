@@ -23,6 +23,7 @@ import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.requeue.StoredSlurmJobs;
 import org.fulcrum.runtime.node.slurm.AwayUsage;

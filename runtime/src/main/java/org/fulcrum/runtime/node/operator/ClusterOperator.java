@@ -36,6 +36,7 @@ import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.node.archive.LossSource;
 import org.fulcrum.runtime.node.archive.SiteArchive;
 import org.fulcrum.runtime.node.jobs.NodeJobs;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
 import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.node.membership.Membership;
 import org.fulcrum.runtime.node.membership.Visibility;
@@ -222,7 +223,7 @@ public class ClusterOperator implements Operator {
 
     @Override
     public Jobs jobs() {
-        return new JobOperator(member.requests(), caller);
+        return new JobOperator(new SiteJobAccess(member.membership(), view, ""));
     }
 
     @Override

@@ -3,37 +3,30 @@ package org.fulcrum.runtime.node.operator;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
-import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.cluster.request.NodeRequests;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.node.jobs.JobDrainPlan;
 import org.fulcrum.runtime.node.jobs.JobDrainState;
+import org.fulcrum.runtime.node.jobs.order.OrderLeader;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
 import org.fulcrum.runtime.node.socket.ApiJson;
-import org.fulcrum.runtime.security.Caller;
 
 /** Sends the queries and orders of one user about jobs to the nodes. Thread-safe. */
-record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
+record JobOperator(SiteJobAccess site) implements Jobs {
     private <T> CompletableFuture<T> ask(String node, JobRequest request, Class<T> type) {
-        return requests.askAboutJobs(node, request, caller)
+        return site.requests()
+                .askAboutJobs(node, request, site.caller())
                 .thenApplyAsync(json -> ApiJson.read(JsonParser.parseString(json), type), Thread::startVirtualThread);
-    }
-
-    private static JobRequest.Move order(JobKey job, Destination to) {
-        return new JobRequest.Move(job.id(), job.pid(), to.word(), false, false);
     }
 
     @Override
@@ -42,34 +35,16 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return ask(job.home(), new JobRequest.Explain(order(job, to)), Verdict.class);
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
-        return requests.moveJob(job.home(), new JobRequest.Migrate(order(job, to), 0), caller);
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
-        return requests.moveJob(job.home(), new JobRequest.Hibernate(job.id(), job.pid(), nohup), caller);
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
-        return requests.moveJob(
-                job.home(), new JobRequest.Resume(job.id(), to.word(), acceptsChangedFiles, false), caller);
-    }
-
-    @Override
-    public CompletableFuture<String> cancel(JobKey job) {
-        // While the processes themselves move, the engine cancels their move.
-        return ask(job.home(), new JobRequest.CancelHandover(job.id(), job.pid()), String.class)
-                .exceptionallyCompose(failed -> failed.getCause() instanceof OperatorException refused
-                                && Set.of("not-moving", "other-release").contains(refused.code())
-                        ? requests.cancelMove(job.home(), job.pid(), caller)
-                        : CompletableFuture.failedFuture(failed));
+    public <R> CompletableFuture<R> send(JobOrder<R> order) {
+        String leader = order.job().home();
+        if (!site.requests().leadsOrders(leader)) {
+            // Release 0.3 takes only requests for single parts. So this member leads, without a record.
+            return Answers.onNewThread(() -> new OrderLeader(site, parts -> parts.send(site::order)).carryOut(order));
+        }
+        JobRequest request = new JobRequest.Lead(order);
+        return order instanceof JobOrder.Transfer
+                ? site.order(leader, request).thenApply(order.resultType()::cast)
+                : ask(leader, request, order.resultType());
     }
 
     @Override
@@ -80,16 +55,6 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
     @Override
     public CompletableFuture<String> cancelResume(String node, String id) {
         return ask(node, new JobRequest.CancelResume(id), String.class);
-    }
-
-    @Override
-    public CompletableFuture<Integer> signal(JobKey job, int signal) {
-        return ask(
-                job.home(),
-                job.pid() == 0
-                        ? new JobRequest.KillStored(job.id(), signal)
-                        : new JobRequest.Kill(job.id(), job.pid(), signal),
-                Integer.class);
     }
 
     @Override
@@ -130,10 +95,11 @@ record JobOperator(NodeRequests requests, Caller caller) implements Jobs {
     @Override
     public CompletableFuture<NodeAvailability> drain(
             String node, String reason, int deadlineSeconds, boolean hibernates) {
-        return requests.drainJobs(
-                node,
-                new JobRequest.Drain(new JobRequest.DrainOptions(deadlineSeconds, false, hibernates), reason),
-                caller);
+        return site.requests()
+                .drainJobs(
+                        node,
+                        new JobRequest.Drain(new JobRequest.DrainOptions(deadlineSeconds, false, hibernates), reason),
+                        site.caller());
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.node.reboot.NodeReboots;
 import org.fulcrum.runtime.node.socket.ApiJson;
+import org.fulcrum.runtime.wire.JobOrderCodec;
 
 /**
  * Handles the request {@code console}, with which a console at the local socket calls the methods of {@link Operator}.
@@ -42,6 +43,10 @@ final class ConsoleCalls {
             case "access" -> operator.access();
             case "partners" -> operator.partners();
             case "jobs" -> operator.jobs().ofNode(fields.text("node"));
+            case "job-order" ->
+                operator.jobs()
+                        .send(JobOrderCodec.decode(fields.optionalText("order").orElse("")));
+            // Consoles of release 0.3 have one call per kind of order.
             case "job-explain" -> operator.jobs().explain(job(fields), Destination.parse(fields.text("to")));
             case "job-migrate" -> operator.jobs().move(job(fields), Destination.parse(fields.text("to")));
             case "job-hibernate" -> operator.jobs().hibernate(job(fields), fields.flag("nohup"));

@@ -10,7 +10,9 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.jobs.order.FoundJob;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 import org.fulcrum.runtime.node.requeue.SlurmJobs;
 
 /**
@@ -49,7 +51,7 @@ record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<Proce
             throw new OperatorException(
                     "bad-request",
                     "'%s' fits a process and a Slurm job; write %s:%s or %s"
-                            .formatted(word, site.member().self(), word, id.get()));
+                            .formatted(word, site.self(), word, id.get()));
         }
         return id.orElse(word);
     }
@@ -64,7 +66,7 @@ record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<Proce
 
     /** Returns the process that the field names; empty if the field has an id. */
     Optional<ProcessKey> process() throws OperatorException {
-        return ProcessKey.parse(fields.text("job"), site.member().self()).map(launchedProcess);
+        return ProcessKey.parse(fields.text("job"), site.self()).map(launchedProcess);
     }
 
     /** Returns the id of the whole job, followed by the name of the part if the field has one. */

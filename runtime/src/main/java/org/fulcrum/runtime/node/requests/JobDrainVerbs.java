@@ -3,14 +3,14 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.JsonObject;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
 
 /** Handles the requests of {@code drain --jobs}, by asking the drained node. */
 record JobDrainVerbs(SiteJobAccess site, RequestFields fields) {
     JsonObject drain() throws OperatorException {
         return LocalReplies.ok(
                 "standing",
-                SnapshotJson.availability(LocalReplies.await(site.member()
-                        .requests()
+                SnapshotJson.availability(LocalReplies.await(site.requests()
                         .drainJobs(
                                 fields.text("node"),
                                 new JobRequest.Drain(drainOptions(), fields.textOrEmpty("reason")),

@@ -3,29 +3,38 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.part.PartOrders;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.jobs.order.FoundJob;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 
-/** Handles the requests that explain, move, store, resume or signal one job. */
-record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, MoveReply reply) {
+/** Turns the requests of commands for one job into orders, and sends them to their leaders. */
+record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields, MoveReply reply) {
 
-    private PartOrders orders(FoundJob job) {
-        return new CommandOrders(site, job, fields);
+    private <R> CompletableFuture<R> send(JobOrder<R> order) {
+        return reply.operator().jobs().send(order);
+    }
+
+    /** This node leads if no home has the job's processes. */
+    private JobKey keyOf(JobRow job) {
+        return job.isLiving() ? job.key() : new JobKey(job.id(), site.self(), 0);
     }
 
     JsonObject explain() throws OperatorException {
-        FoundJob job = name.find();
-        return LocalReplies.ok(
-                "verdict",
-                SnapshotJson.verdict(
-                        LocalReplies.awaitEnd(job.explain(orders(job), Destination.parse(fields.textOrEmpty("to"))))));
+        JobOrder.Explain order = new JobOrder.Explain(
+                keyOf(site.knownJob(name.id())),
+                name.isWholeJob(),
+                fields.textOrEmpty("to"),
+                fields.flag("nohup"),
+                fields.flag("allowCpuMismatch"));
+        return LocalReplies.ok("verdict", SnapshotJson.verdict(LocalReplies.awaitEnd(send(order))));
     }
 
     JsonObject migrate() throws OperatorException, IOException {
@@ -39,11 +48,12 @@ record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, Mov
         }
         return await(
                 job,
-                site.order(
-                        job.home(),
-                        new JobRequest.Migrate(
-                                CommandOrders.move(job.id(), job.pid(), fields.text("to"), fields),
-                                MoveReply.pauseMillis(fields))));
+                send(new JobOrder.Migrate(
+                        job.key(),
+                        fields.text("to"),
+                        fields.flag("nohup"),
+                        fields.flag("allowCpuMismatch"),
+                        MoveReply.pauseMillis(fields))));
     }
 
     /**
@@ -52,9 +62,8 @@ record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, Mov
      */
     JsonObject hibernate() throws OperatorException, IOException {
         FoundJob job = FoundJob.withParts(site.knownJob(Job.wholeId(name.id())), site);
-        Optional<CompletableFuture<MoveResult>> result = job.hibernate(orders(job), fields.flag("nohup"));
-        if (result.isPresent()) {
-            return await(job.first(), result.get());
+        if (!job.partsToStore().isEmpty()) {
+            return await(job.first(), send(new JobOrder.Hibernate(keyOf(job.first()), true, fields.flag("nohup"))));
         }
         JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(job.first().id()));
         answer.addProperty("accepted", true);
@@ -64,12 +73,21 @@ record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, Mov
     JsonObject checkpoint() throws OperatorException, IOException {
         JobRow job = site.knownJob(name.id());
         FoundJob.requireLiving(job);
-        return await(job, site.order(job.home(), new JobRequest.Checkpoint(job.id(), job.pid())));
+        return await(job, send(new JobOrder.Checkpoint(job.key())));
     }
 
+    /** Checks the job here too, because a caller that does not wait may miss the leader's refusal. */
     JsonObject resume() throws OperatorException, IOException {
         FoundJob job = name.find();
-        return await(job.first(), job.resume(orders(job), Destination.parse(fields.text("to")), fields.flag("force")));
+        List<JobRow> unusedParts = job.partsToResume();
+        return await(
+                job.first(),
+                send(new JobOrder.Resume(
+                        keyOf(job.first()),
+                        name.isWholeJob(),
+                        fields.text("to"),
+                        fields.flag("force"),
+                        fields.flag("allowCpuMismatch"))));
     }
 
     private JsonObject await(JobRow job, CompletableFuture<MoveResult> result) throws OperatorException, IOException {
@@ -79,10 +97,16 @@ record JobOrderVerbs(JobAccess site, JobArgument name, RequestFields fields, Mov
     }
 
     JsonObject kill() throws OperatorException {
-        FoundJob job = name.find();
-        int count = LocalReplies.awaitEnd(job.signal(orders(job), fields.numberOrZero("signal")));
+        JobKey job = keyOf(site.knownJob(name.id()));
+        int count =
+                LocalReplies.awaitEnd(send(new JobOrder.Signal(job, name.isWholeJob(), fields.numberOrZero("signal"))));
         JsonObject answer = LocalReplies.ok("processes", new JsonPrimitive(count));
-        answer.addProperty("job", job.first().id());
+        answer.addProperty("job", job.id());
         return answer;
+    }
+
+    JsonObject cancel() throws OperatorException {
+        JobOrder.Cancel order = new JobOrder.Cancel(keyOf(site.knownJob(name.id())), name.isWholeJob());
+        return LocalReplies.ok("to", new JsonPrimitive(LocalReplies.awaitEnd(send(order))));
     }
 }

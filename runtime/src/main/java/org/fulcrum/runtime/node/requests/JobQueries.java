@@ -11,10 +11,12 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.jobs.JobJson;
-import org.fulcrum.runtime.node.jobs.JobRow;
-import org.fulcrum.runtime.node.jobs.JobSurvey;
-import org.fulcrum.runtime.node.jobs.PartRows;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
+import org.fulcrum.runtime.node.jobs.survey.JobSurvey;
+import org.fulcrum.runtime.node.jobs.survey.PartRows;
+import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.node.requeue.SlurmJobs;
 
 /**
@@ -22,7 +24,8 @@ import org.fulcrum.runtime.node.requeue.SlurmJobs;
  *
  * @param callerPid the process that has sent the request
  */
-record JobQueries(SiteJobAccess site, JobArgument name, RequestFields fields, int callerPid) {
+record JobQueries(
+        ClusterOperator.MemberParts member, SiteJobAccess site, JobArgument name, RequestFields fields, int callerPid) {
     /** The readers in C have room for 1,024 bytes. */
     private static final int MAX_DETAIL_CHARS = 250;
 
@@ -36,7 +39,7 @@ record JobQueries(SiteJobAccess site, JobArgument name, RequestFields fields, in
                                 : withoutEndedInSlurm(PartRows.join(site.visibleJobs(survey)))));
         answer.add("answered", JobJson.GSON.toJsonTree(survey.answered()));
         answer.add("silent", JobJson.GSON.toJsonTree(survey.silent()));
-        answer.addProperty("self", site.member().self());
+        answer.addProperty("self", site.self());
         LocalReplies.addCaller(answer, site.view().reader());
         return answer;
     }
@@ -67,15 +70,14 @@ record JobQueries(SiteJobAccess site, JobArgument name, RequestFields fields, in
     JsonObject state() throws OperatorException {
         String id = name.id();
         JsonObject answer = LocalReplies.ok("id", new JsonPrimitive(id));
-        if (site.member().nodeParts().isPresent()
-                && site.member().nodeParts().get().jobs().slurm().isWaitingHolder(callerPid, id)) {
+        if (member.nodeParts().isPresent()
+                && member.nodeParts().get().jobs().slurm().isWaitingHolder(callerPid, id)) {
             return answer;
         }
         for (JobRow job : site.visibleJobs(site.find(id))) {
             if (job.ended() != null) {
                 answer.addProperty("status", Objects.requireNonNullElse(job.status(), -1));
-            } else if (job.home().equals(site.member().self())
-                    && !job.processes().isEmpty()) {
+            } else if (job.home().equals(site.self()) && !job.processes().isEmpty()) {
                 answer.addProperty("pid", job.pid());
                 if (!job.detail().isEmpty()) {
                     answer.addProperty("detail", PlainText.shortened(job.detail(), MAX_DETAIL_CHARS));
@@ -88,16 +90,15 @@ record JobQueries(SiteJobAccess site, JobArgument name, RequestFields fields, in
             }
             JobRow.Slurm slurm = job.slurm();
             if (slurm != null && job.state().equals(JobRow.STORED)) {
-                site.member().nodeParts().ifPresent(node -> node.jobs().slurm().noteProxy(callerPid, id, slurm.id()));
+                member.nodeParts().ifPresent(node -> node.jobs().slurm().noteProxy(callerPid, id, slurm.id()));
             }
         }
         return answer;
     }
 
     JsonObject checkSignal() throws OperatorException {
-        boolean isOfShutdown = site.member().nodeParts().isPresent()
-                && site.member()
-                        .nodeParts()
+        boolean isOfShutdown = member.nodeParts().isPresent()
+                && member.nodeParts()
                         .get()
                         .jobs()
                         .moves()

@@ -4,7 +4,8 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 
 /** Handles the request that resumes or discards the frozen copy of a job in doubt. */
 record JobResolution(SiteJobAccess site, JobArgument name, RequestFields fields) {
@@ -26,7 +27,7 @@ record JobResolution(SiteJobAccess site, JobArgument name, RequestFields fields)
                     "job-runs",
                     "job " + id + " already runs on " + running.getFirst() + "; its frozen copy can only be discarded");
         }
-        if (frozen.size() > 1 && !frozen.contains(site.member().self())) {
+        if (frozen.size() > 1 && !frozen.contains(site.self())) {
             throw new OperatorException(
                     "in-doubt",
                     String.join(" and ", frozen) + " have frozen copies of job " + id
@@ -34,9 +35,7 @@ record JobResolution(SiteJobAccess site, JobArgument name, RequestFields fields)
         }
         JsonObject answer = LocalReplies.ok(
                 "node",
-                site.ask(
-                        frozen.size() == 1 ? frozen.getFirst() : site.member().self(),
-                        new JobRequest.Resolve(id, resumes)));
+                site.ask(frozen.size() == 1 ? frozen.getFirst() : site.self(), new JobRequest.Resolve(id, resumes)));
         answer.addProperty("job", id);
         return answer;
     }

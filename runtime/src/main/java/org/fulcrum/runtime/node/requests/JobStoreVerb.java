@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
+import org.fulcrum.runtime.node.operator.ClusterOperator;
 
 /** Handles the requests about the checkpoint directory and the protection of jobs. */
-record JobStoreVerb(SiteJobAccess site, RequestFields fields) {
+record JobStoreVerb(ClusterOperator.MemberParts member, SiteJobAccess site, RequestFields fields) {
     /** Asks all nodes about the checkpoint directory, or lets one node seal all jobs with its newest key. */
     JsonObject check() throws OperatorException {
         boolean reseals = fields.flag("reseal");
@@ -18,8 +20,7 @@ record JobStoreVerb(SiteJobAccess site, RequestFields fields) {
                         ? List.of(site.storingNode())
                         : site.siteJobs().storingNodes())
                 .stream()
-                        .map(node -> site.member()
-                                .requests()
+                        .map(node -> site.requests()
                                 .askAboutJobs(
                                         node,
                                         new JobRequest.CheckStore(reseals),
@@ -35,7 +36,7 @@ record JobStoreVerb(SiteJobAccess site, RequestFields fields) {
     /** Returns the lines for {@code status}: a problem of the directory, and the unprotected jobs of the site. */
     JsonObject attention() {
         JsonArray lines = new JsonArray();
-        site.member().nodeParts().flatMap(local -> local.jobs().storeProblem()).ifPresent(lines::add);
+        member.nodeParts().flatMap(local -> local.jobs().storeProblem()).ifPresent(lines::add);
         site.siteJobs().unprotected(site.view().reader()).stream()
                 .filter(job -> site.view().seesProgramsOf(job.uid()))
                 .forEach(job -> lines.add("job %s%s of %s on %s: %s"
@@ -52,8 +53,7 @@ record JobStoreVerb(SiteJobAccess site, RequestFields fields) {
     JsonObject notice(int launcherPid) {
         return LocalReplies.ok(
                 "notice",
-                new JsonPrimitive(site.member()
-                        .nodeParts()
+                new JsonPrimitive(member.nodeParts()
                         .flatMap(local -> local.jobs().protectionStarts().takeNotice(launcherPid))
                         .orElse("")));
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 
@@ -23,10 +24,10 @@ record JobVerbs(
         UnaryOperator<ProcessKey> launchedProcess,
         MoveReply reply) {
     JsonObject answer(String verb) throws OperatorException, IOException {
-        SiteJobAccess site =
-                new SiteJobAccess(member, view, fields.optionalText("home").orElse(member.self()));
+        SiteJobAccess site = new SiteJobAccess(
+                member.membership(), view, fields.optionalText("home").orElse(member.self()));
         JobArgument name = new JobArgument(site, fields, launchedProcess);
-        JobQueries queries = new JobQueries(site, name, fields, callerPid);
+        JobQueries queries = new JobQueries(member, site, name, fields, callerPid);
         JobOrderVerbs orders = new JobOrderVerbs(site, name, fields, reply);
         JobDrainVerbs drain = new JobDrainVerbs(site, fields);
         return switch (verb) {
@@ -40,10 +41,10 @@ record JobVerbs(
             case "job-checkpoint" -> orders.checkpoint();
             case "job-resume" -> orders.resume();
             case "job-kill" -> orders.kill();
-            case "cancel" -> new MoveCancellation(site, name, reply.operator()).cancel();
-            case "job-store" -> new JobStoreVerb(site, fields).check();
-            case "job-store-attention" -> new JobStoreVerb(site, fields).attention();
-            case "job-protection-notice" -> new JobStoreVerb(site, fields).notice(callerPid);
+            case "cancel" -> new MoveCancellation(orders, name, reply.operator()).cancel();
+            case "job-store" -> new JobStoreVerb(member, site, fields).check();
+            case "job-store-attention" -> new JobStoreVerb(member, site, fields).attention();
+            case "job-protection-notice" -> new JobStoreVerb(member, site, fields).notice(callerPid);
             case "job-resolve" -> new JobResolution(site, name, fields).resolve();
             case "job-drain" -> drain.drain();
             case "job-drain-plan" -> drain.plan();

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.node.requeue;
 
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,11 +88,7 @@ record Adoptions(SlurmContext context) {
     }
 
     private Optional<StoreEntry> entryOf(String id, int uid) throws OperatorException {
-        return context.images().entries(id).stream()
-                .filter(entry -> entry.isJob()
-                        && entry.label().isPresent()
-                        && jobIn(entry).uid() == uid)
-                .max(Comparator.comparingLong(entry -> jobIn(entry).epoch()));
+        return context.images().imageOf(id).filter(entry -> jobIn(entry).uid() == uid);
     }
 
     private static Job jobIn(StoreEntry entry) {

@@ -111,11 +111,21 @@ final class Arrival implements JobSteps {
     }
 
     private StepResult load() throws IOException, OperatorException {
-        Optional<SlurmJob> job = context.slurm().job(slurmId).filter(found -> isNewAllocation(found, context.self()));
+        boolean isFirstPart = jobId.equals(Job.wholeId(jobId));
+        boolean isLeaving = context.controller().status(jobId).needsNode();
+        Optional<SlurmJob> job =
+                context.slurm().job(slurmId).filter(found -> found.isRunning() && found.isOn(context.self()));
         if (job.isEmpty()) {
             return pause();
         }
-        return jobId.equals(Job.wholeId(jobId)) ? loadFirstPart(job.get()) : loadFurtherPart(job.get());
+        if (isNewAllocation(job.get(), context.self())) {
+            return isFirstPart ? loadFirstPart(job.get()) : loadFurtherPart(job.get());
+        }
+        // Without a handover, such a ticket stems from an arrival that has failed before its requeue.
+        Ticket ticket = Ticket.of(job.get()).orElseThrow();
+        return isFirstPart && !isLeaving && ticket.state() == Ticket.State.HELD
+                ? requeue(new Stage.Returning(job.get(), ticket, true))
+                : pause();
     }
 
     /** The proxy of the allocation that a job has just left for storage asks for the job, too. */
@@ -187,9 +197,7 @@ final class Arrival implements JobSteps {
     }
 
     private boolean hasRestartedTooOften() throws OperatorException {
-        return context.images().entries(jobId).stream()
-                .filter(StoreEntry::isJob)
-                .flatMap(entry -> entry.label().stream())
+        return context.images().imageOf(jobId).flatMap(StoreEntry::label).stream()
                 .flatMap(label -> label.checkpoint().stream())
                 .anyMatch(checkpoint -> checkpoint.restarts() >= StoredJob.Checkpoint.MAX_RESTARTS);
     }
@@ -248,8 +256,13 @@ final class Arrival implements JobSteps {
                 .without(Ticket.Flag.RESTART)
                 .with(Ticket.State.HELD);
         context.slurm().change(job.id(), now -> List.of(TicketSettings.comment(now, ticket)));
-        context.slurm().requeue(job, true);
-        return enter(new Stage.Returning(job, ticket, needsPerson), POLL);
+        context.reached(SlurmFaultPoint.SLURM_GIVEN_UP);
+        return requeue(new Stage.Returning(job, ticket, needsPerson));
+    }
+
+    private StepResult requeue(Stage.Returning returning) throws IOException {
+        context.slurm().requeue(returning.former(), true);
+        return enter(returning, POLL);
     }
 
     private StepResult queue(Stage.Returning returning) throws IOException {

@@ -30,9 +30,7 @@ record Arrivals(SlurmContext context) {
     /** Like {@link #note}, if the checkpoint directory has the part for this Slurm job. */
     void noteIfStored(String partId, String slurmId) throws OperatorException {
         if (!context.controller().status(partId).has(JobOperation.ARRIVAL)
-                && context.images().entries(partId).stream()
-                        .filter(StoreEntry::isJob)
-                        .flatMap(entry -> entry.label().stream())
+                && context.images().imageOf(partId).flatMap(StoreEntry::label).stream()
                         .anyMatch(label -> label.job().slurmId().equals(slurmId))) {
             note(partId, slurmId);
         }

@@ -2,6 +2,8 @@ package org.fulcrum.runtime.node.requeue;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.node.slurm.AwayProcesses;
 
 /**
@@ -11,12 +13,23 @@ import org.fulcrum.runtime.node.slurm.AwayProcesses;
 final class FailedHandovers {
     static final int MAX_PER_JOB = 2;
 
-    private record Failures(int count, String lastCause) {}
+    private record Failures(int count, String lastTarget, String lastCause) {}
 
     private final Map<String, Failures> byJob = AwayProcesses.latestJobs();
 
-    void add(String jobId, String cause) {
-        byJob.merge(jobId, new Failures(1, cause), (earlier, _) -> new Failures(earlier.count + 1, cause));
+    void add(String jobId, String target, String cause) {
+        byJob.merge(
+                jobId, new Failures(1, target, cause), (earlier, _) -> new Failures(earlier.count + 1, target, cause));
+    }
+
+    /** Leaves out the node on which a job's last handover has failed, unless that node is the only one. */
+    Set<String> withoutLastTarget(String jobId, Set<String> nodes) {
+        Failures failures = byJob.get(jobId);
+        return failures == null || nodes.size() == 1
+                ? nodes
+                : nodes.stream()
+                        .filter(node -> !node.equals(failures.lastTarget))
+                        .collect(Collectors.toSet());
     }
 
     /** Returns why a drain must not try a job again. */

@@ -3,7 +3,6 @@ package org.fulcrum.runtime.node.requeue;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
@@ -12,7 +11,6 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
-import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.node.allocation.SlurmAllocation;
@@ -58,7 +56,8 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
         }
         state.context().local().setFrozen(state.job(), false);
         try {
-            if (storedFurtherParts().size() >= state.job().parts().size() - 1) {
+            if (state.context().images().storedFurtherParts(state.job()).size()
+                    >= state.job().parts().size() - 1) {
                 state.setResult(state.moveTo(Job.STORAGE));
             }
             if (state.fate() == JobProcesses.Fate.RUNS_HERE) {
@@ -67,17 +66,6 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
         } catch (OperatorException e) {
             throw new IOException(e.getMessage(), e);
         }
-    }
-
-    private List<String> storedFurtherParts() throws OperatorException {
-        List<String> stored = new ArrayList<>();
-        for (int position = 1; position < state.job().parts().size(); position++) {
-            String id = state.job().idOfPart(position);
-            if (state.context().images().entries(id).stream().anyMatch(StoreEntry::isJob)) {
-                stored.add(id);
-            }
-        }
-        return stored;
     }
 
     /**
@@ -99,7 +87,7 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
             context.moves().checkpoints().abort(job);
             return;
         }
-        for (String part : storedFurtherParts()) {
+        for (String part : context.images().storedFurtherParts(job)) {
             context.images().end(part, SIGTERM);
         }
         // The job must not end before the requeue, because a waiting proxy would report that end to Slurm.
@@ -109,8 +97,7 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
         if (started.isPresent()) {
             context.slurm().requeue(started.get(), false);
         }
-        state.setResult(new MoveResult.Ended());
-        ending.finish(Optional.empty());
+        endProcesses();
     }
 
     /** Continues with a job that is stored. */

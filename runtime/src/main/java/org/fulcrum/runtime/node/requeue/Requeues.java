@@ -155,7 +155,8 @@ public final class Requeues implements JobTransport {
             if (names.isEmpty()) {
                 throw check.noRoom("another node now");
             }
-            return node -> names.contains(SlurmController.slurmName(node));
+            Set<String> best = failures.withoutLastTarget(job.id(), names);
+            return node -> best.contains(SlurmController.slurmName(node));
         } catch (IOException e) {
             throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
         }
@@ -232,8 +233,7 @@ public final class Requeues implements JobTransport {
         try {
             int position = 0;
             while (position < job.parts().size()) {
-                if (context.images().entries(job.idOfPart(position)).stream()
-                        .noneMatch(entry -> entry.isJob() && entry.label().isPresent())) {
+                if (context.images().imageOf(job.idOfPart(position)).isEmpty()) {
                     position++;
                 } else if (context.clock().nanos() - startNanos > PARTS_TIMEOUT.toNanos()) {
                     warnings.accept(Obstacle.SLURM.warning("a part of the job is still stored after "
@@ -302,7 +302,7 @@ public final class Requeues implements JobTransport {
                 warnings,
                 Optional.of(new Requeue.Beginning(check.slurmJob(), check.proxy(), afterReservation)));
         return context.controller().submit(check.job().id(), JobOperation.HANDOVER, requeue)
-                ? await(requeue)
+                ? await(requeue, target)
                 : new MoveResult.Refused(List.of(blocker(moving(check.job()))));
     }
 
@@ -345,11 +345,11 @@ public final class Requeues implements JobTransport {
                 : ticket;
     }
 
-    private MoveResult await(Requeue requeue) throws OperatorException {
+    private MoveResult await(Requeue requeue, String target) throws OperatorException {
         try {
             MoveResult result = requeue.end().join();
             if (result instanceof MoveResult.RolledBack(Reason cause) && requeue.hasRequeued()) {
-                failures.add(requeue.job().id(), cause.text());
+                failures.add(requeue.job().id(), SlurmController.slurmName(target), cause.text());
             }
             return result;
         } catch (CompletionException unfinished) {

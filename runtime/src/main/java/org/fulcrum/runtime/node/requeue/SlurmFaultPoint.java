@@ -19,5 +19,7 @@ public enum SlurmFaultPoint {
     /** The processes are in the new allocation, and the reservation still exists. */
     SLURM_MOVED,
     /** A stored job runs in its new allocation, and its ticket is still open. */
-    SLURM_RESUMED
+    SLURM_RESUMED,
+    /** A job that cannot resume has got its ticket, but still has its allocation. */
+    SLURM_GIVEN_UP
 }

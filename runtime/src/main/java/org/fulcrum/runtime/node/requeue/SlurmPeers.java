@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.part.WholeJob;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.lifecycle.ports.SiteNodes;
@@ -57,7 +56,7 @@ record SlurmPeers(SiteNodes site, Caller runtime) {
 
     /** Sends an order to some nodes at the same time, and waits for all results. */
     MoveResult askAll(List<String> nodes, JobRequest.StoreParts order) throws OperatorException {
-        return Answers.await(WholeJob.together(
+        return Answers.await(MoveResult.together(
                 nodes.stream().map(node -> site.order(node, order, runtime)).toList()));
     }
 }

@@ -240,7 +240,7 @@ public final class StoredSlurmJobs {
                 SlurmJob present = present(job);
                 long passedNanos = context.clock().nanos() - startNanos;
                 if (Ticket.of(present).filter(Ticket::isOpen).isEmpty()
-                        && context.images().entries(job.id()).stream().noneMatch(StoreEntry::isJob)) {
+                        && context.images().imageOf(job.id()).isEmpty()) {
                     return new MoveResult.Moved(
                             new MoveCost(Job.STORAGE, present.nodeList(), bytes, passedNanos / 1e6, passedNanos / 1e6));
                 }

@@ -4,28 +4,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.HomeJobs;
-import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
+import org.fulcrum.runtime.wire.JobOrderCodec;
 
 /** The queries and orders for jobs of a console that reaches a node through ssh. */
 record SshJobs(SshConnection connection) implements Jobs {
-    private static Map<String, Object> fields(JobKey job) {
-        return new HashMap<>(Map.of("job", job.id(), "home", job.home(), "pid", job.pid()));
-    }
-
-    private static Map<String, Object> fields(JobKey job, String name, Object value) {
-        Map<String, Object> fields = fields(job);
-        fields.put(name, value);
-        return fields;
-    }
 
     @Override
     public CompletableFuture<HomeJobs> ofNode(String node) {
@@ -33,30 +23,44 @@ record SshJobs(SshConnection connection) implements Jobs {
     }
 
     @Override
-    public CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return connection.call("job-explain", fields(job, "to", to.word()), Verdict.class);
+    public <R> CompletableFuture<R> send(JobOrder<R> order) {
+        return connection
+                .call("job-order", Map.of("order", JobOrderCodec.encode(order)), order.resultType())
+                .exceptionallyCompose(failed -> failed.getCause() instanceof OperatorException refused
+                                && refused.code().equals("unknown-verb")
+                        ? sendToRelease03(order)
+                        : CompletableFuture.failedFuture(failed));
     }
 
-    @Override
-    public CompletableFuture<MoveResult> move(JobKey job, Destination to) {
-        return connection.call("job-migrate", fields(job, "to", to.word()), MoveResult.class);
+    /** Release 0.3 has one call per kind of order, for a single part. */
+    private <R> CompletableFuture<R> sendToRelease03(JobOrder<R> order) {
+        return switch (order) {
+            case JobOrder.Explain o when !o.isForAllParts() -> call("job-explain", order, Map.of("to", o.to()));
+            case JobOrder.Migrate o -> call("job-migrate", order, Map.of("to", o.to()));
+            case JobOrder.Hibernate o
+            when !o.isForAllParts() -> call("job-hibernate", order, Map.of("nohup", o.nohup()));
+            case JobOrder.Resume o
+            when !o.isForAllParts() ->
+                call("job-resume", order, Map.of("to", o.to(), "force", o.acceptsChangedFiles()));
+            case JobOrder.Signal o when !o.isForAllParts() -> call("job-kill", order, Map.of("signal", o.signal()));
+            case JobOrder.Cancel o when !o.isForAllParts() -> call("job-cancel", order, Map.of());
+            default ->
+                CompletableFuture.failedFuture(new OperatorException(
+                        "other-release",
+                        "the login node runs a release before 0.4; upgrade it, or use the command line there"));
+        };
     }
 
-    @Override
-    public CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
-        return connection.call("job-hibernate", fields(job, "nohup", nohup), MoveResult.class);
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
-        Map<String, Object> fields = fields(job, "to", to.word());
-        fields.put("force", acceptsChangedFiles);
-        return connection.call("job-resume", fields, MoveResult.class);
-    }
-
-    @Override
-    public CompletableFuture<String> cancel(JobKey job) {
-        return connection.call("job-cancel", fields(job), String.class);
+    private <R> CompletableFuture<R> call(String name, JobOrder<R> order, Map<String, Object> options) {
+        Map<String, Object> fields = new HashMap<>(options);
+        fields.putAll(Map.of(
+                "job",
+                order.job().id(),
+                "home",
+                order.job().home(),
+                "pid",
+                order.job().pid()));
+        return connection.call(name, fields, order.resultType());
     }
 
     @Override
@@ -70,11 +74,6 @@ record SshJobs(SshConnection connection) implements Jobs {
     @Override
     public CompletableFuture<String> cancelResume(String node, String id) {
         return connection.call("job-cancel-resume", Map.of("node", node, "job", id), String.class);
-    }
-
-    @Override
-    public CompletableFuture<Integer> signal(JobKey job, int signal) {
-        return connection.call("job-kill", fields(job, "signal", signal), Integer.class);
     }
 
     @Override

@@ -76,6 +76,7 @@ class LeaseExpiryTest {
                 "j",
                 new ImageLease(ImageLease.Stage.GUARDED, "m", "n1", renewal + 2L),
                 Duration.ofSeconds(timeout),
+                TimeUnit.SECONDS.toNanos(second),
                 TimeUnit.SECONDS.toNanos(second));
     }
 
@@ -122,8 +123,8 @@ class LeaseExpiryTest {
     void withdrawnLeaseNeverEnds() {
         LeaseExpiry expiry = new LeaseExpiry();
         ImageLease lease = ImageLease.parse("lease.withdrawn.j-a-1f.n1.example").orElseThrow();
-        assertFalse(expiry.hasEnded("j", lease, Duration.ofSeconds(1), 0));
-        assertFalse(expiry.hasEnded("j", lease, Duration.ofSeconds(1), Long.MAX_VALUE));
+        assertFalse(expiry.hasEnded("j", lease, Duration.ofSeconds(1), 0, 0));
+        assertFalse(expiry.hasEnded("j", lease, Duration.ofSeconds(1), Long.MAX_VALUE, Long.MAX_VALUE));
     }
 
     @Test

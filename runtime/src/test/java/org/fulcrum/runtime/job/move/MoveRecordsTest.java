@@ -20,7 +20,7 @@ import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.job.holding.FileLock;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.ProcessId;
-import org.fulcrum.runtime.node.jobs.JobJson;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
 import org.fulcrum.runtime.platform.JobUser;
 import org.fulcrum.runtime.wire.RecordCodec;
 import org.fulcrum.runtime.wire.Wire;

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
@@ -75,7 +74,7 @@ record Recovery(VirtualCluster cluster, BooleanSupplier hasRebootEnded) {
     }
 
     private Optional<String> problemOf(UserJob job) {
-        boolean isStored = IntStream.range(0, job.parts).mapToObj(job::partId).anyMatch(cluster.store::has);
+        boolean isStored = job.partIds().stream().anyMatch(cluster.store::has);
         if (job.isCancelled) {
             return Optional.of("a cancelled job stays")
                     .filter(_ -> isStored || job.copies.stream().anyMatch(copy -> copy.isAlive));

@@ -192,4 +192,57 @@ class ScenariosTest {
             assertSurvives(cluster, job);
         }
     }
+
+    @Test
+    void nextDaemonOfTheLeaderResumesThePartThatWasStoredAlone() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, false)) {
+            UserJob job = start(cluster, 2, false);
+            VirtualMachine leader = first(job).machine;
+            cluster.move(first(job), Job.STORAGE);
+            cluster.time.run(60);
+            leader.killDaemon(20_000);
+            cluster.time.run(19_000);
+            assertEquals(
+                    List.of(job.partId(1)),
+                    job.partIds().stream().filter(cluster.store::has).toList());
+
+            assertTrue(cluster.time.runUntil(30_000, leader.partTransfers.byName()::isEmpty));
+            assertEquals(
+                    List.of("n2", "n3"),
+                    job.running().stream().map(copy -> copy.machine.name).toList());
+        }
+    }
+
+    @Test
+    void preemptedJobThatCannotBeStoredGetsSigterm() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, false);
+            JobCopy copy = first(job);
+            onceAt(cluster, SlurmFaultPoint.SLURM_DETACHED, machine -> {
+                machine.killDaemon(20_000);
+                job.hasObstacle = true;
+            });
+            cluster.slurm.model.preempt(job.slurmId, 10);
+
+            assertTrue(cluster.time.runUntil(60_000, () -> !copy.isAlive));
+            assertTrue(copy.isSignalled);
+        }
+    }
+
+    @Test
+    void jobThatCannotResumeLeavesItsAllocationAlthoughTheDaemonDies() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, false);
+            cluster.move(first(job), Job.STORAGE);
+            cluster.time.run(30_000);
+            job.hasChangedFile = true;
+            onceAt(cluster, SlurmFaultPoint.SLURM_GIVEN_UP, machine -> machine.killDaemon(2_000));
+            cluster.resume(job.id, cluster.machine("n3"));
+            cluster.time.run(60_000);
+
+            assertEquals(2, cluster.slurm.model.report(job.slurmId).restarts());
+            job.hasChangedFile = false;
+            assertSurvives(cluster, job);
+        }
+    }
 }

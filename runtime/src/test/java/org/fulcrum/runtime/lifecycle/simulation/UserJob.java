@@ -2,9 +2,10 @@ package org.fulcrum.runtime.lifecycle.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.job.Protection;
 
-/** What a user has started, and what this user may expect of it. */
+/** A job that a user has started, with this user's expectations. */
 final class UserJob {
     static final int UID = 1000;
     static final int LIMIT_MINUTES = 120;
@@ -21,6 +22,9 @@ final class UserJob {
 
     /** Whether the job holds something that no move can take along. */
     boolean hasObstacle;
+
+    /** Whether another program has changed a file of the stored job. */
+    boolean hasChangedFile;
 
     /** Whether the script contains srun, so that the job moves through storage. */
     boolean usesSrun;
@@ -48,5 +52,9 @@ final class UserJob {
 
     String partId(int position) {
         return position == 0 ? id : id + "p" + position;
+    }
+
+    List<String> partIds() {
+        return IntStream.range(0, parts).mapToObj(this::partId).toList();
     }
 }

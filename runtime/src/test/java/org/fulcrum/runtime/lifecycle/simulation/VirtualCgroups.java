@@ -106,6 +106,7 @@ record VirtualCgroups(VirtualMachine machine, Set<String> openFor) implements Lo
 
     @Override
     public void terminate(Job job) {
+        detached(machine, job).forEach(copy -> copy.isSignalled = true);
         killDetached(job);
     }
 

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,11 +9,15 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
@@ -139,6 +144,16 @@ final class VirtualCluster implements AutoCloseable {
 
     /** Orders a move to a node, to {@code best} or into storage. */
     void move(JobCopy copy, String to) {
+        if (needsLeader(copy.owner) && to.equals(Job.STORAGE)) {
+            lead(
+                    copy.owner,
+                    key -> new JobOrder.Hibernate(key, true, false),
+                    copy.owner.running().stream()
+                            .sorted(Comparator.comparing(part -> part.job.id()))
+                            .map(part -> new JobKey(part.job.id(), part.machine.name, part.job.firstPid()))
+                            .toList());
+            return;
+        }
         order(copy.machine, "move " + copy.job.id() + " to " + to, daemon -> {
             int known = copy.owner.copies.size();
             MoveResult result = daemon.lifecycle.move(copy.job, to);
@@ -159,7 +174,33 @@ final class VirtualCluster implements AutoCloseable {
         });
     }
 
+    private boolean needsLeader(UserJob job) {
+        return !hasSlurm && job.parts > 1;
+    }
+
+    /** A person gives no order while only some parts are stored. So the leader alone must end that state. */
+    private void lead(UserJob job, Function<JobKey, JobOrder.Transfer> kind, List<JobKey> parts) {
+        if (parts.size() == job.parts) {
+            PartTransfer transfer = new PartTransfer(kind.apply(parts.getFirst()), ADMINISTRATOR, job.partIds(), parts);
+            order(
+                    machine(parts.getFirst().home()),
+                    transfer.order().toString(),
+                    daemon -> daemon.lifecycle.partTransfers().lead(transfer));
+        }
+    }
+
     void resume(String id, VirtualMachine asked) {
+        UserJob job = Objects.requireNonNull(jobs.get(Job.wholeId(id)));
+        if (needsLeader(job)) {
+            lead(
+                    job,
+                    key -> new JobOrder.Resume(key, true, "best", false, false),
+                    job.partIds().stream()
+                            .filter(store::has)
+                            .map(part -> new JobKey(part, asked.name, 0))
+                            .toList());
+            return;
+        }
         order(
                 asked,
                 "resume " + id,

@@ -62,7 +62,8 @@ final class VirtualDaemon {
                         this::reached,
                         () -> SlurmRules.DEFAULT,
                         List::of),
-                machine.unguarded);
+                machine.unguarded,
+                machine.partTransfers);
     }
 
     void start() {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.node.jobs.UnguardedJobs;
 import org.fulcrum.runtime.node.reboot.RebootUnderTest;
 import org.fulcrum.runtime.node.requeue.RequeueRecord;
@@ -31,6 +32,7 @@ final class VirtualMachine implements RebootUnderTest.Host {
 
     final Map<String, VirtualRegistry.Entry> jobList = new TreeMap<>();
     final Map<String, VirtualMoves.Side> moves = new LinkedHashMap<>();
+    final MemoryRecords<PartTransfer> partTransfers = new MemoryRecords<>();
     final MemoryRecords<RequeueRecord> requeues = new MemoryRecords<>();
     final MemoryRecords<UnguardedJobs.Request> unguarded = new MemoryRecords<>();
     Optional<JobDrainOrder> drain = Optional.empty();

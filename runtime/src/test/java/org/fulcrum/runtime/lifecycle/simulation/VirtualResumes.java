@@ -22,8 +22,10 @@ import org.fulcrum.runtime.log.Failures;
 record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
     @Override
     public MoveResult resume(StoreEntry entry, ResumeOptions options) throws OperatorException {
-        Optional<Reason> refusal =
-                daemon.moves.refusal(entry.label().orElseThrow().job());
+        Job job = entry.label().orElseThrow().job();
+        Optional<Reason> refusal = daemon.cluster.ownerOf(job).hasChangedFile
+                ? Optional.of(Obstacle.CHANGED_FILE.blocker("a file has changed"))
+                : daemon.moves.refusal(job);
         return (refusal.isPresent() ? refusal : takeOut(entry, false))
                 .<MoveResult>map(reason -> new MoveResult.Refused(List.of(reason)))
                 .orElse(new MoveResult.Moved(

@@ -1,9 +1,11 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -11,6 +13,8 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.lifecycle.ports.PartPlace;
 import org.fulcrum.runtime.lifecycle.ports.SiteNodes;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.security.Caller;
@@ -117,6 +121,31 @@ record VirtualSite(VirtualMachine self, VirtualProcess process) implements SiteN
                     self.cluster.machine(home).daemon().orElseThrow().controller.status(jobId);
             return status.copy().isEmpty() && !status.has(JobOperation.ORDER);
         });
+    }
+
+    @Override
+    public Map<String, PartPlace> placesOfParts(String jobId) {
+        Stream<VirtualMachine> unusedHomes = survey(jobId, false);
+        return Objects.requireNonNull(self.cluster.jobs.get(jobId)).partIds().stream()
+                .collect(Collectors.toMap(id -> id, this::placeOf));
+    }
+
+    private PartPlace placeOf(String partId) {
+        List<JobStatus> reports = machines()
+                .filter(this::reaches)
+                .map(machine -> machine.daemon().orElseThrow().controller.status(partId))
+                .toList();
+        if (reports.stream().anyMatch(status -> status.copy().isPresent() || status.has(JobOperation.ORDER))) {
+            return PartPlace.MOVING;
+        }
+        if (machines()
+                .filter(this::reaches)
+                .flatMap(machine -> Stream.ofNullable(machine.jobList.get(partId)))
+                .anyMatch(entry ->
+                        entry.fate() == JobProcesses.Fate.RUNS_HERE || entry.fate() == JobProcesses.Fate.HAS_ENDED)) {
+            return PartPlace.NODE;
+        }
+        return self.reachesStore() && self.cluster.store.has(partId) ? PartPlace.STORAGE : PartPlace.UNKNOWN;
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.jobs.PartSamples;
+import org.fulcrum.runtime.node.jobs.survey.PartSamples;
 import org.junit.jupiter.api.Test;
 
 class OwnRosterTest {

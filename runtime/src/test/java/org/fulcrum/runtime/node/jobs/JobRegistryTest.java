@@ -19,6 +19,8 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.node.Await;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
+import org.fulcrum.runtime.node.jobs.survey.JobSurvey;
 import org.fulcrum.runtime.node.membership.Visibility;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
 import org.fulcrum.runtime.security.Caller;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
@@ -13,6 +14,8 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.lifecycle.Observations;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
+import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.node.requeue.SlurmJobs;
 import org.fulcrum.runtime.node.requeue.SlurmPorts;
@@ -24,13 +27,18 @@ public final class LifecycleUnderTest {
     private final JobLifecycle lifecycle;
 
     /** Connects the steps as a node does, without fencing. */
-    public LifecycleUnderTest(JobPorts ports, SlurmPorts slurm, RecordStore<UnguardedJobs.Request> unguarded) {
+    public LifecycleUnderTest(
+            JobPorts ports,
+            SlurmPorts slurm,
+            RecordStore<UnguardedJobs.Request> unguarded,
+            RecordStore<PartTransfer> transfers) {
         lifecycle = JobLifecycle.connect(
                 ports,
                 slurm,
                 new JobLifecycle.Parts(
                         new JobEvents(_ -> {}),
                         new UnguardedJobs(unguarded),
+                        transfers,
                         (_, _) -> Set.of(),
                         new JobMoveTimes(Stream::empty),
                         _ -> false,
@@ -56,6 +64,10 @@ public final class LifecycleUnderTest {
 
     public void arrived(Job job) {
         lifecycle.arrived(job);
+    }
+
+    public PartTransfers partTransfers() {
+        return lifecycle.partTransfers();
     }
 
     public SlurmJobs slurm() {
@@ -89,6 +101,14 @@ public final class LifecycleUnderTest {
     /** Carries out an order that one node sends to another. */
     public MoveResult carryOut(JobRequest request, Caller caller) throws OperatorException {
         return switch (request) {
+            case JobRequest.Hibernate part ->
+                move(
+                        lifecycle
+                                .ports()
+                                .jobs()
+                                .jobOf(part.pid())
+                                .orElseThrow(() -> new OperatorException(Jobs.BUSY_CODE, "the job has just moved")),
+                        Job.STORAGE);
             case JobRequest.Resume resume -> lifecycle.stored().resume(resume, caller);
             case JobRequest.HandOver handOver -> slurm().handOver(handOver, caller.node());
             case JobRequest.StoreParts parts -> slurm().storeParts(parts);

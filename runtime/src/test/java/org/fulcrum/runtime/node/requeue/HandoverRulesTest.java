@@ -46,11 +46,13 @@ class HandoverRulesTest {
     @Test
     void jobStaysAfterTwoFailedHandoversUntilTheNextOrder() {
         FailedHandovers failures = new FailedHandovers();
-        failures.add("j-a", "full");
-        failures.add("j-b", "full");
+        failures.add("j-a", "n2", "full");
+        failures.add("j-b", "n2", "full");
         assertEquals(Optional.empty(), failures.obstacle("j-a"));
 
-        failures.add("j-a", "broken pipe");
+        assertEquals(Set.of("n3"), failures.withoutLastTarget("j-a", Set.of("n2", "n3")));
+        assertEquals(Set.of("n2"), failures.withoutLastTarget("j-a", Set.of("n2")));
+        failures.add("j-a", "n3", "broken pipe");
         assertTrue(failures.obstacle("j-a").orElseThrow().endsWith("broken pipe"));
 
         failures.clear();

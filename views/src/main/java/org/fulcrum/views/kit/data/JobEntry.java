@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.api.CallTraffic;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.MoveCost;
@@ -13,8 +12,8 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
-import org.fulcrum.runtime.api.part.WholeJob;
 
 /**
  * A job, or one part of a job, with the figures of its processes. Immutable.
@@ -116,26 +115,9 @@ public record JobEntry(JobSnapshot job, List<ProcessSnapshot> processes, Process
                 : parts.stream().flatMap(part -> part.report().stream()).toList();
     }
 
-    /** Returns the receivers of an order for the whole job. */
-    public WholeJob wholeJob() {
-        List<JobEntry> reports = reportedParts();
-        // Only the first part names the others. So without its report, its own name is unknown too.
-        Stream<String> first =
-                Stream.of(wholeId()).filter(id -> !reports.getFirst().id().equals(id));
-        return new WholeJob(
-                !job.slurmId().isEmpty(),
-                (parts.isEmpty() ? List.of(new PartEntry("", id(), Optional.of(this))) : parts)
-                        .stream()
-                                .flatMap(part -> part.report().stream()
-                                        .map(report -> new WholeJob.PartState(
-                                                part.name(), report.job.key(), report.isStored(), report.hasEnded())))
-                                .toList(),
-                Stream.concat(
-                                first,
-                                parts.stream()
-                                        .filter(part -> part.report().isEmpty())
-                                        .map(PartEntry::name))
-                        .toList());
+    /** Returns the part whose node leads an order for the whole job. */
+    public JobKey wholeKey() {
+        return reportedParts().getFirst().job.key();
     }
 
     /** Returns the id of the whole job. */

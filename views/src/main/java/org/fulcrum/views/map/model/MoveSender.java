@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -18,6 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Operator;
@@ -98,7 +98,7 @@ public final class MoveSender {
             }
             String name = isForAllParts ? job.wholeName() : job.shortName();
             Answer.deliver(
-                    isForAllParts ? cancelAllParts(job) : cancelPart(job),
+                    isForAllParts ? operator.jobs().send(new JobOrder.Cancel(job.wholeKey(), true)) : cancelPart(job),
                     fxThread,
                     _ -> {
                         if (!isOwn) {
@@ -128,13 +128,6 @@ public final class MoveSender {
                 .orElseGet(() -> operator.jobs().cancel(part.job().key()));
     }
 
-    private CompletableFuture<String> cancelAllParts(JobEntry job) {
-        Map<String, JobEntry> byId = job.reportedParts().stream().collect(Collectors.toMap(JobEntry::id, part -> part));
-        return job.wholeJob()
-                .cancel(part ->
-                        cancelPart(Objects.requireNonNull(byId.get(part.key().id()))));
-    }
-
     /** Gives a job a new home, stores it in {@code JobCommands.STORAGE}, or lets a stored job resume. */
     public void moveJob(String id, Destination to) {
         moveJob(id, to, true, false);
@@ -151,7 +144,7 @@ public final class MoveSender {
                                 : job.home() + " is already the home of " + job.shortName() + "."));
                 return;
             }
-            JobOrder order = new JobOrder(job, to, isForced);
+            JobMoveChoice order = new JobMoveChoice(job, to, isForced);
             Consumer<Notice> answered = notice -> {
                 inProgress.remove(id);
                 if (order.usesStorage()) {

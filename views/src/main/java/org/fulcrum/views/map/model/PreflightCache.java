@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.api.part.ConsoleOrders;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
@@ -80,7 +80,7 @@ final class PreflightCache {
         request(
                 new Question(key, 0, node),
                 () -> to.equals(JobCommands.STORAGE)
-                        ? job.wholeJob().explain(new ConsoleOrders(operator.jobs()), to)
+                        ? operator.jobs().send(new JobOrder.Explain(job.wholeKey(), job.hasParts(), node, false, false))
                         : operator.jobs().explain(key, to),
                 listener);
     }

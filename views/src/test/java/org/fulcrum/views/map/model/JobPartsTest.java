@@ -6,25 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.api.job.HomeJobs;
-import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
-import org.fulcrum.runtime.api.part.ConsoleOrders;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.ScriptedOperator;
+import org.fulcrum.views.kit.SignalMenu;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.JobIndex;
@@ -99,28 +93,26 @@ class JobPartsTest {
     }
 
     @Test
-    void storedPartResumesIfAnotherPartCannotHibernate() {
+    void hibernationOfOnePartIsOneOrderForAllParts() {
         showRunning("");
 
         controller.moves().moveJob("j-1p1", JobCommands.STORAGE);
         assertTrue(model.isMoving(model.job("j-1").orElseThrow()));
-        jobs.answer("hibernate j-1", new MoveResult.Refused(List.of(Reason.blocker("job-socket", "has a socket"))));
-        jobs.answer("hibernate j-1p1", Samples.moved("n3", MoveCost.STORAGE));
-        jobs.answer("resume j-1p1 n3", Samples.moved(MoveCost.STORAGE, "n3"));
+        jobs.answer(
+                "hibernate all of j-1", new MoveResult.Refused(List.of(Reason.blocker("job-socket", "has a socket"))));
 
-        assertEquals(3, jobs.requests.size());
+        assertEquals(1, jobs.requests.size());
         assertTrue(notices.getLast().text().startsWith("job pool (ada) was not moved"));
         assertFalse(model.isMoving(model.job("j-1").orElseThrow()));
     }
 
     @Test
-    void cancelOfAHibernationReachesAllPartsAndToleratesOneRefusal() {
+    void cancelOfAHibernationReachesAllParts() {
         showRunning("");
         controller.moves().moveJob("j-1p1", JobCommands.STORAGE);
 
         controller.moves().cancelJob("j-1p1");
-        jobs.answer("cancel j-1", new OperatorException("not-moving", "no move is in progress"));
-        jobs.answer("cancel j-1p1", MoveCost.STORAGE);
+        jobs.answer("cancel all of j-1", MoveCost.STORAGE);
 
         assertEquals(List.of(), notices);
     }
@@ -130,8 +122,8 @@ class JobPartsTest {
         showStored("");
 
         controller.moves().cancelJob("j-1");
-        jobs.answer("cancel j-1p1", new OperatorException("not-moving", "second"));
-        jobs.answer("cancel j-1", new OperatorException("not-moving", "first"));
+
+        jobs.answer("cancel all of j-1", new OperatorException("not-moving", "first"));
 
         assertEquals(
                 "The move of job pool (ada) was not cancelled: first",
@@ -154,10 +146,9 @@ class JobPartsTest {
         new PreflightCache(operator, Runnable::run, () -> 0)
                 .request(showRunning("").job("j-1p1").orElseThrow(), MoveCost.STORAGE, answers::add);
 
-        jobs.answer("explain j-1p1 " + MoveCost.STORAGE, Verdict.of(List.of(), 2, 0));
         jobs.answer(
-                "explain j-1 " + MoveCost.STORAGE,
-                Verdict.of(List.of(Reason.blocker("job-socket", "has a socket")), 1, 0));
+                "explain all of j-1 " + MoveCost.STORAGE,
+                Verdict.of(List.of(Reason.blocker("job-socket", "part n1: has a socket")), 3, 0));
 
         assertEquals(
                 new Preflight.Answered(
@@ -172,57 +163,40 @@ class JobPartsTest {
                 List.of(6L << 20), stored.stream().map(JobEntry::storedBytes).toList());
 
         controller.moves().moveJob(stored.getFirst().id(), new Destination.Best());
-        jobs.answer("resume j-1 best", Samples.moved(MoveCost.STORAGE, "n1"));
-        jobs.answer("resume j-1p1 best", Samples.moved(MoveCost.STORAGE, "n2"));
+        jobs.answer("resume all of j-1 best", Samples.moved(MoveCost.STORAGE, "n1,n2"));
 
         assertTrue(notices.getLast().text().contains("n1,n2"), notices::toString);
     }
 
     @Test
-    void underSlurmOnlyTheFirstPartGetsTheOrders() {
+    void slurmChoosesTheNodesOfAResume() {
         showRunning("12");
         controller.moves().moveJob("j-1p1", JobCommands.STORAGE);
-        jobs.answer("hibernate j-1", Samples.moved("n1", MoveCost.STORAGE));
+        jobs.answer("hibernate all of j-1", Samples.moved("n1", MoveCost.STORAGE));
         showStored("12");
         controller.moves().moveJob("j-1p1", new Destination.Node("n2"));
 
-        assertEquals(List.of("hibernate j-1", "resume j-1 best"), jobs.requests);
+        assertEquals(List.of("hibernate all of j-1", "resume all of j-1 best"), jobs.requests);
     }
 
     @Test
-    void jobWithAnUnreportedPartDoesNotHibernate() {
-        show("", ScriptedJobs.job("j-1", FIRST));
-        controller.moves().moveJob("j-1", JobCommands.STORAGE);
-        assertEquals(
-                "job pool (ada) was not stored: no node reports the job's part n2",
-                notices.getLast().text());
-
+    void nodeOfAFurtherPartLeadsIfTheFirstPartHasNoReport() {
         show("", ScriptedJobs.job("j-1p1", SECOND));
         controller.moves().moveJob("j-1p1", JobCommands.STORAGE);
-        assertEquals(List.of(), jobs.requests);
+        jobs.answer(
+                "hibernate all of j-1p1", new OperatorException("unreachable", "no node reports the job's part j-1"));
+
+        assertEquals(
+                "job pool (ada) was not stored: no node reports the job's part j-1",
+                notices.getLast().text());
     }
 
     @Test
-    void signalReachesTheFirstPartFirstAndToleratesTheEndOfOthers() {
-        CompletableFuture<Integer> count =
-                showRunning("12").job("j-1p1").orElseThrow().wholeJob().signal(new ConsoleOrders(jobs), 9);
-        assertEquals(List.of("signal j-1 9"), jobs.requests);
+    void signalIsOneOrderForAllParts() {
+        SignalMenu.Signal.KILL.send(showRunning("12").job("j-1p1").orElseThrow(), jobs, notices::add, Runnable::run);
+        jobs.answer("signal all of j-1 9", 3);
 
-        jobs.answer("signal j-1 9", 3);
-        jobs.answer("signal j-1p1 9", new OperatorException(Jobs.BUSY_CODE, "has just moved or ended"));
-        JobSnapshot ended = new JobSnapshot(
-                new JobKey("j-1p1", "n3", 9),
-                "",
-                "ended",
-                "ada",
-                "",
-                List.of(),
-                Samples.TAKEN_AT,
-                Optional.of(new JobSnapshot.End(Samples.TAKEN_AT, "")),
-                "",
-                List.of());
-        jobs.answer("list n3", new HomeJobs(List.of(ended), Map.of(), Optional.empty()));
-
-        assertEquals(3, count.resultNow());
+        assertEquals(
+                "Sent KILL to 3 processes of job pool (ada).", notices.getLast().text());
     }
 }

@@ -21,7 +21,7 @@ import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
-import org.fulcrum.runtime.node.jobs.JobJson;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
 import org.fulcrum.runtime.node.reboot.NodeReboots;
 import org.fulcrum.runtime.node.reboot.RebootPlan;
 import org.fulcrum.runtime.node.socket.LocalClient;

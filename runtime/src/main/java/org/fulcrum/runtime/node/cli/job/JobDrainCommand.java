@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Verb;
-import org.fulcrum.runtime.node.jobs.JobJson;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
 import org.jspecify.annotations.Nullable;
 
 /**

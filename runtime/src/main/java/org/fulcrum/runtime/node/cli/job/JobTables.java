@@ -18,8 +18,8 @@ import org.fulcrum.runtime.node.cli.table.Column;
 import org.fulcrum.runtime.node.cli.text.Amount;
 import org.fulcrum.runtime.node.cli.text.Table;
 import org.fulcrum.runtime.node.cli.text.Tables;
-import org.fulcrum.runtime.node.jobs.JobJson;
-import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 
 /** Formats jobs for people. Does no I/O. */
 final class JobTables {

@@ -8,7 +8,7 @@ import org.fulcrum.runtime.node.cli.select.NodeNames;
 import org.fulcrum.runtime.node.cli.select.ProgramWords;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Targets;
-import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -20,7 +20,7 @@ import org.fulcrum.runtime.node.cli.text.ExitStatus;
 import org.fulcrum.runtime.node.cli.text.Tables;
 import org.fulcrum.runtime.node.cli.text.Targets;
 import org.fulcrum.runtime.node.cli.text.Verb;
-import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
 import org.fulcrum.runtime.node.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -7,7 +7,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.node.jobs.JobDrainPlan;
-import org.fulcrum.runtime.node.jobs.JobJson;
+import org.fulcrum.runtime.node.jobs.survey.JobJson;
 import org.junit.jupiter.api.Test;
 
 class DrainPlanTableTest {

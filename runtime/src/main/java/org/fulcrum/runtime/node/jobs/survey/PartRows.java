@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.jobs;
+package org.fulcrum.runtime.node.jobs.survey;
 
 import java.util.List;
 import java.util.Map;

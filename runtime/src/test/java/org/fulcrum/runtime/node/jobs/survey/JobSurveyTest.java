@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.jobs;
+package org.fulcrum.runtime.node.jobs.survey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

@@ -1,6 +1,6 @@
-package org.fulcrum.runtime.node.jobs;
+package org.fulcrum.runtime.node.jobs.survey;
 
-import static org.fulcrum.runtime.node.jobs.PartSamples.row;
+import static org.fulcrum.runtime.node.jobs.survey.PartSamples.row;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.jobs;
+package org.fulcrum.runtime.node.jobs.survey;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;

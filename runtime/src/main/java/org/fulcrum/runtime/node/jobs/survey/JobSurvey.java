@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.jobs;
+package org.fulcrum.runtime.node.jobs.survey;
 
 import java.time.Instant;
 import java.util.Comparator;
@@ -27,7 +27,7 @@ public record JobSurvey(List<JobRow> rows, Set<String> answered, List<String> si
             .thenComparing(row -> row.state().equals(JobRow.IN_DOUBT));
 
     /** Returns the latest report of each job, the oldest job first. */
-    List<JobRow> latest() {
+    public List<JobRow> latest() {
         Map<String, JobRow> byId = new HashMap<>();
         rows.forEach(row -> byId.merge(row.id(), row, (a, b) -> PRECEDENCE.compare(a, b) >= 0 ? a : b));
         // Any user can make a directory with the id of a job. Without a label, it counts only for that user's own job.

@@ -5,33 +5,33 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.part.ConsoleOrders;
-import org.fulcrum.runtime.api.part.WholeJob;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
 
 /**
- * An order for a job: a new home, a hibernation or a resume. A new home is for one part, the others are for all.
+ * The user's choice for a job: a new home, a hibernation or a resume. A new home is for one part, the others are for
+ * all.
  *
  * @param isForced frees the job from its streams before a hibernation, and accepts changed files in a resume
  */
-record JobOrder(JobEntry job, Destination to, boolean isForced) {
+record JobMoveChoice(JobEntry job, Destination to, boolean isForced) {
     boolean usesStorage() {
         return job.isStored() || to.equals(JobCommands.STORAGE);
     }
 
     CompletableFuture<MoveResult> send(Jobs jobs) {
-        WholeJob whole = job.wholeJob();
         if (job.isStored()) { // Slurm chooses the nodes of its jobs
-            return whole.resume(new ConsoleOrders(jobs), whole.isOfSlurm() ? new Destination.Best() : to, isForced);
+            Destination node = job.job().slurmId().isEmpty() ? to : new Destination.Best();
+            return jobs.send(new JobOrder.Resume(job.wholeKey(), job.hasParts(), node.word(), isForced, false));
         }
         return usesStorage()
-                ? whole.hibernate(new ConsoleOrders(jobs), isForced)
+                ? jobs.send(new JobOrder.Hibernate(job.wholeKey(), job.hasParts(), isForced))
                 : jobs.move(job.job().key(), to);
     }
 

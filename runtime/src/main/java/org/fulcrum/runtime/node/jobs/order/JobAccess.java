@@ -1,20 +1,31 @@
-package org.fulcrum.runtime.node.requests;
+package org.fulcrum.runtime.node.jobs.order;
 
 import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.node.jobs.JobRow;
+import org.fulcrum.runtime.node.jobs.survey.JobRow;
+import org.fulcrum.runtime.security.Caller;
 
 /** Finds the jobs that one caller may see, and sends this caller's requests to nodes. Thread-safe. */
-interface JobAccess {
+public interface JobAccess {
+    /** Returns the caller. */
+    Caller caller();
+
     /** Returns the latest report about a job or a part. Waits for the nodes. */
     JobRow knownJob(String id) throws OperatorException;
 
+    /** Like {@link #knownJob(String)}. If the job still lives at the home in the key, no other node is asked. */
+    JobRow knownJob(JobKey job) throws OperatorException;
+
     /** Returns the further parts of a job that have a report, in their order. Waits for the nodes. */
     List<JobRow> furtherParts(JobRow first);
+
+    /** Asks all nodes for the parts of a job that have a report. */
+    List<JobRow> allParts(String wholeId);
 
     /** Returns a node that takes the orders for stored jobs. */
     String storingNode() throws OperatorException;
@@ -24,4 +35,7 @@ interface JobAccess {
 
     /** Orders a move, and returns at once. */
     CompletableFuture<MoveResult> order(String node, JobRequest order);
+
+    /** Cancels the move of the engine for the processes of a job, and returns its target. */
+    String cancelMove(JobKey job) throws OperatorException;
 }

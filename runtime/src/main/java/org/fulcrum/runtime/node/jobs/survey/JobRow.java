@@ -1,8 +1,9 @@
-package org.fulcrum.runtime.node.jobs;
+package org.fulcrum.runtime.node.jobs.survey;
 
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 import org.fulcrum.runtime.node.slurm.AwayUsage;
@@ -71,7 +72,7 @@ public record JobRow(
     public record PartRow(String name, String id, String state, String home, int pid, List<Member> processes) {}
 
     /** Returns the parts as the node of one part knows them. Only the first part names the others. */
-    static List<PartRow> partsOf(Job job) {
+    public static List<PartRow> partsOf(Job job) {
         return IntStream.range(0, job.parts().size())
                 .filter(position -> job.position() == 0 || position == job.position())
                 .mapToObj(position -> new PartRow(
@@ -132,5 +133,15 @@ public record JobRow(
                 stored,
                 parts,
                 checkpoint);
+    }
+
+    /** Returns the name of this job or part in a request. */
+    public JobKey key() {
+        return new JobKey(id, home, pid);
+    }
+
+    /** Returns whether the job has processes on the node that reports it. */
+    public boolean isLiving() {
+        return state.equals(RUNNING) || state.equals(MOVING);
     }
 }

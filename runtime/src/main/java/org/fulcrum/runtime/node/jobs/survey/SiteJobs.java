@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node.jobs;
+package org.fulcrum.runtime.node.jobs.survey;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +21,7 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.ports.PartPlace;
 import org.fulcrum.runtime.lifecycle.ports.SiteNodes;
 import org.fulcrum.runtime.node.archive.LossSource;
 import org.fulcrum.runtime.node.fence.SiteContacts;
@@ -29,6 +30,9 @@ import org.fulcrum.runtime.security.Caller;
 
 /** Asks the nodes of the local site about jobs. Thread-safe. */
 public record SiteJobs(Membership membership) implements SiteNodes {
+    /** Selects the running jobs whose checkpoints fail, in place of an id. A node of release 0.3 finds no such job. */
+    public static final String UNPROTECTED = "*unprotected";
+
     /** A node whose news are older than this time may be off. */
     private static final long SILENT_MILLIS = 3_000;
 
@@ -38,7 +42,7 @@ public record SiteJobs(Membership membership) implements SiteNodes {
     private static final int MAX_ASKED_AT_ONCE = 64;
 
     /** Returns the nodes of the site that know jobs, including this node. */
-    List<MemberTable.Row<NodeReport>> nodes() {
+    public List<MemberTable.Row<NodeReport>> nodes() {
         return membership.clusterState().rows().stream()
                 .filter(row -> !row.report().observer()
                         && row.report().site().equals(membership.partnerSites().site())
@@ -47,7 +51,7 @@ public record SiteJobs(Membership membership) implements SiteNodes {
     }
 
     /** Returns whether the release of a node can take the jobs of this node. */
-    boolean exchangesJobsWith(String node) {
+    public boolean exchangesJobsWith(String node) {
         return membership
                 .controlPlane()
                 .releaseOf(node)
@@ -65,7 +69,8 @@ public record SiteJobs(Membership membership) implements SiteNodes {
                 || membership.controlPlane().isInContact(node.name(), Duration.ofMillis(SILENT_MILLIS));
     }
 
-    SiteContacts contacts(LossSource losses) {
+    /** Returns which nodes answer, as fencing needs it. */
+    public SiteContacts contacts(LossSource losses) {
         Map<Boolean, Map<String, Long>> agesByPresence = nodes().stream()
                 .collect(Collectors.partitioningBy(
                         this::isPresent, Collectors.toMap(MemberTable.Row::name, MemberTable.Row::ageMillis)));
@@ -150,7 +155,7 @@ public record SiteJobs(Membership membership) implements SiteNodes {
 
     /** Returns the running jobs that have asked for protection, and whose checkpoints fail. */
     public List<JobRow> unprotected(Caller caller) {
-        return surveyPresent(JobListing.UNPROTECTED, caller).rows();
+        return surveyPresent(UNPROTECTED, caller).rows();
     }
 
     /** Asks only the nodes that have sent news just now, and so does not wait for a node that has died. */
@@ -235,6 +240,22 @@ public record SiteJobs(Membership membership) implements SiteNodes {
                 .filter(counts)
                 .map(JobRow::home)
                 .findFirst();
+    }
+
+    @Override
+    public Map<String, PartPlace> placesOfParts(String jobId) {
+        return find(jobId, membership.name(), runtime()).jobs().stream()
+                .flatMap(first -> Stream.concat(Stream.of(first), furtherParts(first, runtime()).stream()))
+                .collect(Collectors.toMap(JobRow::id, SiteJobs::placeOf));
+    }
+
+    private static PartPlace placeOf(JobRow part) {
+        return switch (part.state()) {
+            case JobRow.STORED -> part.isSettled() ? PartPlace.STORAGE : PartPlace.MOVING;
+            case JobRow.MOVING, JobRow.IN_DOUBT -> PartPlace.MOVING;
+            case JobRow.UNREACHABLE -> PartPlace.UNKNOWN;
+            default -> PartPlace.NODE;
+        };
     }
 
     @Override
