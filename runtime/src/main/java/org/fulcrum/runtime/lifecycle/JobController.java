@@ -37,6 +37,7 @@ public final class JobController implements AutoCloseable {
     private final Map<JobOperation, OperationQueue> queues = new EnumMap<>(JobOperation.class);
     private SharedFacts facts = SharedFacts.NONE;
     private long wakeUpMillis = OpenOperation.NOT_DUE;
+    private long copyChanges;
     private boolean isClosed;
 
     /** Creates a controller without jobs and rules. */
@@ -86,7 +87,13 @@ public final class JobController implements AutoCloseable {
 
     /** Records the copy of a job that a move of the engine has on this node, or the end of that move. */
     public synchronized void setCopy(String id, Optional<Job> copy) {
+        copyChanges++;
         store(status(id).withCopy(copy));
+    }
+
+    /** Returns a number that grows whenever a move of the engine begins or ends. */
+    public synchronized long copyChanges() {
+        return copyChanges;
     }
 
     /** Changes the facts about a running job. Returns false if the job no longer runs here in this epoch. */

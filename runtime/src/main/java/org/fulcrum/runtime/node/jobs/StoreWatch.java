@@ -46,6 +46,9 @@ public final class StoreWatch {
     private static final Duration QUICK = Duration.ofSeconds(2);
     private static final Duration SLOW = Duration.ofSeconds(60);
 
+    /** All nodes without work in the directory together read at most one entry in this time. */
+    private static final Duration IDLE_TIME_PER_ENTRY = Duration.ofMillis(1);
+
     /** A listing counts as current for this time. */
     private static final Duration FRESH = Duration.ofSeconds(10);
 
@@ -69,6 +72,8 @@ public final class StoreWatch {
     private volatile boolean isWanted = true;
     private volatile String lastFailure = "";
     private long lastWorkNanos;
+    private long listedCopyChanges;
+    private long idlePauseNanos;
 
     /** The stored jobs by their ids, with the times at which they were stored. */
     private record Listing(Map<String, Long> millisByJob, long atNanos) {}
@@ -119,7 +124,7 @@ public final class StoreWatch {
         return forConsoles;
     }
 
-    /** Returns the number of stored jobs, at most 60 s ago. */
+    /** Returns the number of stored jobs in the latest listing. */
     public int count() {
         return latest.millisByJob.size();
     }
@@ -135,11 +140,7 @@ public final class StoreWatch {
         try {
             boolean isFirst = ports.site().isFirstStoringNode();
             boolean hasImages = !forConsoles.isEmpty();
-            if (isFirst
-                    || hasImages
-                    || isWanted
-                    || !lastFailure.isEmpty()
-                    || startNanos - latest.atNanos >= SLOW.toNanos()) {
+            if (isFirst || hasImages || isWanted || !lastFailure.isEmpty() || isOutdated(startNanos - latest.atNanos)) {
                 isWanted = false;
                 check(isFirst);
             }
@@ -149,6 +150,22 @@ public final class StoreWatch {
             report(Failures.describe(e));
         }
         return Optional.of(Duration.ofMillis(Math.max(0, Math.ceilDiv(pauseAfter(startNanos), 1_000_000))));
+    }
+
+    /** A move may have left work in the directory. Without such work, only the metrics need a listing. */
+    private boolean isOutdated(long ageNanos) {
+        return ageNanos >= SLOW.toNanos()
+                && (ageNanos >= idlePauseNanos || ports.controller().copyChanges() != listedCopyChanges);
+    }
+
+    private boolean mayNeedThisNode(StoreEntry entry) {
+        return entry.lease()
+                        .filter(lease -> lease.node().equals(ports.self()) && !lease.expires())
+                        .isPresent()
+                || entry.isUnconfirmed()
+                        && entry.label()
+                                .filter(label -> label.node().equals(ports.self()))
+                                .isPresent();
     }
 
     /**
@@ -176,7 +193,13 @@ public final class StoreWatch {
 
     private void check(boolean isFirst) throws OperatorException, IOException {
         long startNanos = clock.nanos();
+        listedCopyChanges = ports.controller().copyChanges();
         List<StoreEntry> entries = images.entries("");
+        idlePauseNanos = entries.isEmpty() || entries.stream().anyMatch(this::mayNeedThisNode)
+                ? 0
+                : IDLE_TIME_PER_ENTRY.toNanos()
+                        * entries.size()
+                        * ports.site().storingNodes().size();
         ports.moves().checkpoints().settle(entries);
         if (isFirst && expireLeases(entries, startNanos)) {
             entries = images.entries("");

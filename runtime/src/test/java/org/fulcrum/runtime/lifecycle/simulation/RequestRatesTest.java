@@ -7,6 +7,7 @@ import java.util.List;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.node.requeue.SlurmFaultPoint;
+import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 
 /** Counts the requests of large simulated sites. */
@@ -45,16 +46,7 @@ class RequestRatesTest {
     @Test
     void tenThousandStoredJobsWaitQuietlyForAFullSite() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, false)) {
-            for (int i = 0; i < 10_000; i++) {
-                UserJob job = new UserJob(i, 1, false);
-                cluster.jobs.put(job.id, job);
-                JobCopy former = new JobCopy(
-                        job,
-                        new VirtualMachine(cluster, "gone"),
-                        new Job(job.id, "", "sh", UserJob.UID, "ann", 0, 1, 1, 0, 0, ""));
-                cluster.store.create(job.id + "-1", ImageLease.STORED).write(former, true, List.of());
-            }
-
+            store(cluster, 10_000, true);
             cluster.time.run(180_000);
 
             assertEquals(
@@ -64,6 +56,35 @@ class RequestRatesTest {
                             .sum());
             assertRate(2, cluster.nodeRequests, 180, "nodes");
             assertRate(700, cluster.storeReads, 180, "storage");
+        }
+    }
+
+    @Test
+    void idleNodesOfALargeSiteRarelyListTheStoredJobs() {
+        try (VirtualCluster cluster = new VirtualCluster(1, TestRun.quickOrFull(100, 1_000), false)) {
+            store(cluster, TestRun.quickOrFull(2_000, 10_000), false);
+            // Each daemon lists once at its start. Simultaneous listings would not fit into the test's memory.
+            for (int i = 0; i < cluster.machines.size(); i++) {
+                cluster.machines.get(i).killDaemon(250L * i);
+            }
+            cluster.time.run(250L * cluster.machines.size() + 60_000);
+            cluster.storeReads = 0;
+            cluster.time.run(400_000);
+
+            assertRate(1_500, cluster.storeReads, 400, "storage");
+            assertEquals(0, cluster.nodeRequests);
+        }
+    }
+
+    private static void store(VirtualCluster cluster, int count, boolean resumesAutomatically) {
+        for (int i = 0; i < count; i++) {
+            UserJob job = new UserJob(i, 1, false);
+            cluster.jobs.put(job.id, job);
+            JobCopy former = new JobCopy(
+                    job,
+                    new VirtualMachine(cluster, "gone"),
+                    new Job(job.id, "", "sh", UserJob.UID, "ann", 0, 1, 1, 0, 0, ""));
+            cluster.store.create(job.id + "-1", ImageLease.STORED).write(former, resumesAutomatically, List.of());
         }
     }
 }
