@@ -26,8 +26,6 @@ import org.fulcrum.runtime.core.balance.MoveLimits;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.guest.GuestBodies;
 import org.fulcrum.runtime.guest.GuestRestraint;
-import org.fulcrum.runtime.job.move.JobMoves;
-import org.fulcrum.runtime.job.service.NodeJobMoves;
 import org.fulcrum.runtime.linux.body.KernelProbe;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.files.UserFiles;
@@ -72,7 +70,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The engine of a real node. Each move runs on its own thread. All other methods run on the caller's thread. */
-public final class NodeEngine implements Engine {
+public final class NodeEngine<J extends JobEngine> implements Engine {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEngine.class);
 
     private final EngineSettings settings;
@@ -90,7 +88,7 @@ public final class NodeEngine implements Engine {
     private final EngineStop engineStop;
     private final Examination examination;
     private final MovePerformer performer;
-    private final NodeJobMoves jobMoves;
+    private final J jobMoves;
     private final MoveActivities activities = new MoveActivities(this::notifyListener);
     private final MoveEstimate estimate;
     private volatile Consumer<Engine> changeListener = e -> {};
@@ -98,7 +96,12 @@ public final class NodeEngine implements Engine {
     private volatile BiConsumer<String, MoveResult> moveListener = (cause, result) -> {};
     private volatile Consumer<EndedMove> endedMoveListener = move -> {};
 
-    private NodeEngine(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
+    private NodeEngine(
+            EngineSettings settings,
+            Peers peers,
+            Credentials credentials,
+            boolean protectsAll,
+            JobEngine.Factory<J> jobs)
             throws IOException {
         this.settings = settings;
         estimate = new MoveEstimate(settings.nodeName());
@@ -134,7 +137,7 @@ public final class NodeEngine implements Engine {
         examination = new Examination(settings, peers, estimate, fileComparisons, processes::awayCount);
         Moves moves = new Moves(context, settings.streamAddress(), hostEvents);
         performer = new MovePerformer(moves, examination, recovery, processes);
-        jobMoves = new NodeJobMoves(
+        jobMoves = jobs.create(
                 settings,
                 context,
                 admission,
@@ -166,13 +169,18 @@ public final class NodeEngine implements Engine {
     }
 
     /** Starts the engine and opens its stream port. With {@code protectsAll}, all pages and messages are encrypted. */
-    public static NodeEngine start(EngineSettings settings, Peers peers, Credentials credentials, boolean protectsAll)
+    public static <J extends JobEngine> NodeEngine<J> start(
+            EngineSettings settings,
+            Peers peers,
+            Credentials credentials,
+            boolean protectsAll,
+            JobEngine.Factory<J> jobs)
             throws IOException {
-        return new NodeEngine(settings, peers, credentials, protectsAll);
+        return new NodeEngine<>(settings, peers, credentials, protectsAll, jobs);
     }
 
     /** Returns the moves of whole jobs. */
-    public JobMoves jobMoves() {
+    public J jobMoves() {
         return jobMoves;
     }
 

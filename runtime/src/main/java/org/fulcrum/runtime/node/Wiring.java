@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.job.service.NodeJobMoves;
 import org.fulcrum.runtime.linux.measure.CpuInfo;
 import org.fulcrum.runtime.linux.sys.ActiveTimeouts;
 import org.fulcrum.runtime.move.NodeEngine;
@@ -24,7 +25,7 @@ final class Wiring {
         ActiveTimeouts.set(config.timeouts());
         CpuFeatures cpu = CpuInfo.features().without(config.cpuHide());
         Path programs = ProgramDirectory.of(config);
-        NodeEngine engine = NodeEngine.start(
+        NodeEngine<NodeJobMoves> engine = NodeEngine.start(
                 new EngineSettings(
                         config.name(),
                         config.cluster(),
@@ -38,7 +39,8 @@ final class Wiring {
                         config.warmUp()),
                 peers,
                 credentials,
-                config.security().protectsAllStreams());
+                config.security().protectsAllStreams(),
+                NodeJobMoves::new);
         try {
             JobConnections connections = new JobConnections(config.name(), config.runDirectory());
             JobReception jobs = new JobReception(

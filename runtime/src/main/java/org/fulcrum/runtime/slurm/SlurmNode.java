@@ -4,12 +4,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.linux.proc.KernelText;
+import org.fulcrum.runtime.node.config.SlurmRules;
 
 /**
  * A node, as Slurm's controller reports it.
@@ -148,5 +150,16 @@ public record SlurmNode(
                         .allMatch(features::contains)
                 && processors - allocatedProcessors >= (job.isExclusive() ? processors : job.processors())
                 && freeBytes >= job.memoryBytes();
+    }
+
+    /** Returns why this node must be emptied. */
+    public Optional<String> causeToEmpty(SlurmRules rules) {
+        if (rules.followsReboots() && awaitsShutdown()) {
+            return Optional.of(awaitsReboot() ? "Slurm will reboot the node" : "Slurm will power the node down");
+        }
+        // A reboot with ASAP drains the node, too.
+        return rules.followsDrains() && isDrained() && !awaitsShutdown() && !isDrainedByFulcrum()
+                ? Optional.of("Slurm has drained the node: " + reason())
+                : Optional.empty();
     }
 }

@@ -8,7 +8,6 @@ import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
-import org.fulcrum.runtime.wire.StreamServer.Refused;
 
 /** Connects to the stream ports of nodes. Thread-safe. */
 public final class StreamClient {
@@ -33,7 +32,7 @@ public final class StreamClient {
     /**
      * Opens a stream for a purpose that needs no ticket.
      *
-     * @throws Refused if the node refuses the connection, or is not the expected peer
+     * @throws StreamRefused if the node refuses the connection, or is not the expected peer
      * @throws IOException if the node cannot be reached
      */
     public FrameStream open(String host, int port, Identity expectedPeer, int purpose) throws IOException {
@@ -43,7 +42,7 @@ public final class StreamClient {
     /**
      * Opens a stream with the token of a ticket.
      *
-     * @throws Refused if the node refuses the ticket, or is not its issuer
+     * @throws StreamRefused if the node refuses the ticket, or is not its issuer
      * @throws IOException if the node cannot be reached
      */
     public FrameStream open(String host, int port, String token, int purpose) throws IOException {
@@ -78,14 +77,14 @@ public final class StreamClient {
                 Identity peer = stream.startTls(credentials, true);
                 socket.cutWhenForbidden(credentials.watches(), peer);
                 if (!Tickets.token(number, peer).equals(token)) {
-                    throw new Refused(node + " is " + peer + ", which is not the expected node");
+                    throw new StreamRefused(node + " is " + peer + ", which is not the expected node");
                 }
             }
             boolean mayEndTls = mayEndTls(stream, purpose);
             stream.send(Frames.OPEN, connectionNumber, Wire.open(number, purpose, mayEndTls));
             stream.receive();
             if (stream.type() != Frames.OPENED) {
-                throw new Refused(node + " refused the connection: "
+                throw new StreamRefused(node + " refused the connection: "
                         + (stream.type() == Frames.REFUSED ? Wire.text(stream.payload()) : "frame " + stream.type()));
             }
             if (mayEndTls && stream.reader().bool()) {
@@ -95,7 +94,7 @@ public final class StreamClient {
             return stream;
         } catch (SSLException e) {
             stream.close();
-            Refused refused = new Refused("TLS with the " + node + " failed: " + e.getMessage());
+            StreamRefused refused = new StreamRefused("TLS with the " + node + " failed: " + e.getMessage());
             refused.initCause(e);
             throw refused;
         } catch (IOException | RuntimeException e) {

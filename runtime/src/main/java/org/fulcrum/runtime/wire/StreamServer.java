@@ -33,21 +33,6 @@ public final class StreamServer implements AutoCloseable {
 
     private static final int MAX_OPEN_BYTES = 256;
 
-    /** Takes over an accepted connection. Runs on the thread of this connection. */
-    public interface Acceptor {
-        /** Called with an open stream. From now on, only the acceptor may receive from the stream. */
-        void opened(FrameStream stream) throws IOException;
-    }
-
-    /** Thrown when another node refuses a connection. Trying again does not help. */
-    public static final class Refused extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        Refused(String message) {
-            super(message);
-        }
-    }
-
     private final StreamSocket listener;
     private final Tickets tickets;
     private final Map<Integer, Acceptor> services = new ConcurrentHashMap<>();
@@ -201,7 +186,7 @@ public final class StreamServer implements AutoCloseable {
         stream.socket().timeout(OPEN_TIMEOUT_MILLIS);
         if (stream.socket().beginsWithTls()) {
             if (!credentials.enabled()) {
-                throw new Refused("the peer uses TLS, but this node has security=off");
+                throw new StreamRefused("the peer uses TLS, but this node has security=off");
             }
             stream.socket().cutWhenForbidden(credentials.watches(), stream.startTls(credentials, false));
         }
@@ -217,7 +202,7 @@ public final class StreamServer implements AutoCloseable {
         Acceptor acceptor;
         try {
             acceptor = findAcceptor(stream, number, purpose);
-        } catch (Refused e) {
+        } catch (StreamRefused e) {
             stream.send(Frames.REFUSED, 0, Wire.text(String.valueOf(e.getMessage())));
             throw e;
         }
@@ -230,9 +215,9 @@ public final class StreamServer implements AutoCloseable {
         return acceptor;
     }
 
-    private Acceptor findAcceptor(FrameStream stream, String number, int purpose) throws Refused {
+    private Acceptor findAcceptor(FrameStream stream, String number, int purpose) throws StreamRefused {
         if (credentials.enabled() && stream.peer().isEmpty() && purpose != Frames.PURPOSE_JOB) {
-            throw new Refused("TLS with a certificate of the cluster is required");
+            throw new StreamRefused("TLS with a certificate of the cluster is required");
         }
         Acceptor service = services.get(purpose);
         return service != null ? service : tickets.redeem(number, purpose, stream.peer());

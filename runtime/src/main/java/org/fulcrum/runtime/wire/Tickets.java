@@ -6,8 +6,6 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import org.fulcrum.runtime.security.Identity;
-import org.fulcrum.runtime.wire.StreamServer.Acceptor;
-import org.fulcrum.runtime.wire.StreamServer.Refused;
 
 /**
  * The tickets that a node has issued. Other nodes receive the token of a ticket: {@code NUMBER@ISSUER}. The number has
@@ -63,17 +61,17 @@ final class Tickets {
     }
 
     /** Uses a ticket. After an attempt of another peer, the ticket remains valid for its holder. */
-    synchronized Acceptor redeem(String number, int purpose, Optional<Identity> peer) throws Refused {
+    synchronized Acceptor redeem(String number, int purpose, Optional<Identity> peer) throws StreamRefused {
         Ticket ticket = byNumber.get(number);
         if (ticket != null && checksHolders && !ticket.holder().equals(peer)) {
-            throw new Refused("the ticket was not issued to "
+            throw new StreamRefused("the ticket was not issued to "
                     + peer.map(Identity::toString).orElse("a peer without a certificate"));
         }
         if (ticket != null && !ticket.reusable()) {
             remove(number);
         }
         if (ticket == null || ticket.purpose() != purpose || ticket.expired()) {
-            throw new Refused("the ticket is unknown, used or expired");
+            throw new StreamRefused("the ticket is unknown, used or expired");
         }
         return ticket.acceptor();
     }

@@ -25,6 +25,7 @@ import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.node.cli.CommandTree;
 import org.fulcrum.runtime.node.config.LiveConfig;
 import org.fulcrum.runtime.node.config.NodeConfig;
+import org.fulcrum.runtime.node.config.SlurmRules;
 import org.fulcrum.runtime.node.jobs.ScriptedJobMoves;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.OutageTimeouts;
@@ -35,7 +36,6 @@ import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
-import org.fulcrum.runtime.slurm.SlurmRules;
 import org.fulcrum.runtime.wire.StreamServer;
 import picocli.CommandLine;
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.input.Durations;
+import org.fulcrum.runtime.node.config.SlurmRules;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,7 +176,7 @@ class SlurmTextTest {
                                 new SlurmRules(true, false, Duration.ZERO, Set.of()),
                                 new SlurmRules(false, true, Duration.ZERO, Set.of()),
                                 SlurmRules.DEFAULT)
-                        .map(rules -> rules.causeToEmpty(node).isPresent())
+                        .map(rules -> node.causeToEmpty(rules).isPresent())
                         .toList());
     }
 

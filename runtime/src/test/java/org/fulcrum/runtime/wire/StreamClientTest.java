@@ -48,7 +48,7 @@ class StreamClientTest {
     @Test
     void plainConnectionWorksOnlyIfSecurityIsOffAtBothEnds() throws IOException {
         assertEquals("nobody", callerSeenBy(Credentials.off(NODE), Credentials.off(ANN)));
-        assertThrows(StreamServer.Refused.class, () -> callerSeenBy(Credentials.of(KEY, NODE), Credentials.off(ANN)));
+        assertThrows(StreamRefused.class, () -> callerSeenBy(Credentials.of(KEY, NODE), Credentials.off(ANN)));
         assertThrows(IOException.class, () -> callerSeenBy(Credentials.off(NODE), Credentials.of(KEY, ANN)));
     }
 
@@ -61,6 +61,6 @@ class StreamClientTest {
     @Test
     void clientRefusesAnotherNodeThanExpected() {
         Credentials other = Credentials.of(KEY, Identity.node("a", "n2"));
-        assertThrows(StreamServer.Refused.class, () -> callerSeenBy(other, Credentials.of(KEY, ANN)));
+        assertThrows(StreamRefused.class, () -> callerSeenBy(other, Credentials.of(KEY, ANN)));
     }
 }

@@ -70,7 +70,7 @@ class StreamServerTest {
     }
 
     private void assertRefused(Credentials caller, String token, int purpose, String reason) {
-        IOException refused = assertThrows(StreamServer.Refused.class, () -> open(caller, token, purpose));
+        IOException refused = assertThrows(StreamRefused.class, () -> open(caller, token, purpose));
         assertTrue(String.valueOf(refused.getMessage()).contains(reason), refused.getMessage());
         assertEquals(0, accepted.size());
     }

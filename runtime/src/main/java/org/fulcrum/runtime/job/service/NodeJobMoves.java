@@ -58,6 +58,7 @@ import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.NativePrograms;
 import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.move.JobEngine;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.rules.Admission;
 import org.fulcrum.runtime.move.rules.EngineSettings;
@@ -73,7 +74,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The job moves of a real node. */
-public final class NodeJobMoves implements JobMoves, AutoCloseable {
+public final class NodeJobMoves implements JobMoves, JobEngine {
     private static final Logger LOG = LoggerFactory.getLogger(NodeJobMoves.class);
     private static final int NO_GROUP = 65_534;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);

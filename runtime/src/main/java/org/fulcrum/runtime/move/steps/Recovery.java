@@ -34,7 +34,7 @@ import org.fulcrum.runtime.move.process.ManagedProcesses;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.wire.Frames;
-import org.fulcrum.runtime.wire.StreamServer;
+import org.fulcrum.runtime.wire.StreamRefused;
 import org.fulcrum.runtime.wire.Wire;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -319,7 +319,7 @@ public final class Recovery {
                 silentSince.remove(location.node());
                 return stream;
             } catch (IOException e) {
-                if (e instanceof StreamServer.Refused && !(e.getCause() instanceof SSLException)
+                if (e instanceof StreamRefused && !(e.getCause() instanceof SSLException)
                         || e instanceof ConnectException
                         || System.nanoTime() - deadline > 0) {
                     throw new IOException("cannot reconnect to " + location.node() + ": " + e.getMessage(), e);

@@ -41,7 +41,6 @@ import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
-import org.fulcrum.runtime.slurm.SlurmRules;
 
 /**
  * Reads a {@link NodeConfig} from a properties file. Unknown keys are errors, because most of them are typing errors.

@@ -24,7 +24,6 @@ import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.SealKeys;
 import org.fulcrum.runtime.security.SecuritySettings;
-import org.fulcrum.runtime.slurm.SlurmRules;
 
 /**
  * The configuration of a node. {@link ConfigFile} reads the configuration from a file.

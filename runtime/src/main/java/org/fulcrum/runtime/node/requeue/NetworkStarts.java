@@ -13,10 +13,10 @@ import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.node.allocation.SlurmAllocation;
+import org.fulcrum.runtime.node.config.SlurmRules;
 import org.fulcrum.runtime.remotestart.CallerRights;
 import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.SlurmJob;
-import org.fulcrum.runtime.slurm.SlurmRules;
 
 /**
  * Starts the jobs of Slurm that get a job network. The proxy first asks for the job's id, starts the holders with it,

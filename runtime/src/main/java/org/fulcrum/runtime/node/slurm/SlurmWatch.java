@@ -16,11 +16,11 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.node.config.SlurmRules;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
-import org.fulcrum.runtime.slurm.SlurmRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -158,7 +158,7 @@ public final class SlurmWatch implements AutoCloseable {
         try {
             store(SlurmController.INSTALLED.node(self));
             if (node.isPresent() && undrainingJobs.isEmpty()) {
-                follow(rules.get().causeToEmpty(node.get()));
+                follow(node.get().causeToEmpty(rules.get()));
             }
             if (node.isPresent() && undrainingJobs.isEmpty() && changeDrain(node.get())) {
                 store(SlurmController.INSTALLED.node(self));

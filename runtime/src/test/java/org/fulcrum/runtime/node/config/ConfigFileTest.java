@@ -31,7 +31,6 @@ import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
-import org.fulcrum.runtime.slurm.SlurmRules;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

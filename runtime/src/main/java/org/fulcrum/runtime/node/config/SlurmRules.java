@@ -1,7 +1,6 @@
-package org.fulcrum.runtime.slurm;
+package org.fulcrum.runtime.node.config;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -16,15 +15,4 @@ public record SlurmRules(
         boolean followsReboots, boolean followsDrains, Duration maxTotalTime, Set<String> movablePartitions) {
     /** Nothing is allowed. */
     public static final SlurmRules DEFAULT = new SlurmRules(false, false, Duration.ZERO, Set.of());
-
-    /** Returns why a node must be emptied. */
-    public Optional<String> causeToEmpty(SlurmNode node) {
-        if (followsReboots && node.awaitsShutdown()) {
-            return Optional.of(node.awaitsReboot() ? "Slurm will reboot the node" : "Slurm will power the node down");
-        }
-        // A reboot with ASAP drains the node, too.
-        return followsDrains && node.isDrained() && !node.awaitsShutdown() && !node.isDrainedByFulcrum()
-                ? Optional.of("Slurm has drained the node: " + node.reason())
-                : Optional.empty();
-    }
 }
