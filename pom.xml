@@ -16,13 +16,14 @@
     </licenses>
 
     <modules>
-        <module>testing</module>
+        <module>testing/support</module>
         <module>postal</module>
         <module>native-btl</module>
         <module>runtime</module>
         <module>views</module>
         <module>app</module>
         <module>packaging</module>
+        <module>testing/system</module>
     </modules>
 
     <properties>

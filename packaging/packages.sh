@@ -6,7 +6,7 @@ package_lists=("$repository/packaging/apt-packages.txt")
 
 need_packages_of() { # DIRECTORY…
   local directory
-  for directory; do package_lists+=("$repository/packaging/$directory/apt-packages.txt"); done
+  for directory; do package_lists+=("$repository/$directory/apt-packages.txt"); done
 }
 
 wanted_packages() { sed 's/#.*//; /^ *$/d' "${package_lists[@]}"; }

@@ -6,7 +6,7 @@ set -euo pipefail
 
 repository=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 readonly repository
-readonly lab=$repository/packaging/lab/lab.sh
+readonly lab=$repository/testing/lab/lab.sh
 readonly picture=$repository/target/demo.png
 readonly console_log=$repository/target/console.log
 readonly console_seconds=60 picture_seconds=40
@@ -170,7 +170,7 @@ start_mpi_job() {
   mpi_directory=$job_directory/mpi
   chmod 755 "$job_directory"
   install -d -o nobody "$mpi_directory"
-  mpicc -O2 -o "$mpi_directory/round_trips" "$repository/packaging/src/main/resources/org/fulcrum/lab/programs/mpi/round_trips.c"
+  mpicc -O2 -o "$mpi_directory/round_trips" "$repository/testing/system/src/main/resources/org/fulcrum/lab/programs/mpi/round_trips.c"
   on n2 setpriv --reuid=nobody --regid=nogroup --clear-groups env -C "$mpi_directory" HOME="$mpi_directory" \
     bash -c 'for fd in {3..254}; do exec {fd}>&-; done
     exec fulcrum run --name mpi --nodes n2,n3 -- mpirun --map-by node --bind-to none -n 2 ./round_trips 16 end >>mpi.txt 2>&1' \

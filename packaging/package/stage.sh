@@ -44,7 +44,7 @@ stage_node() {
   files "$usr/share/fulcrum/monitoring" "$repository"/packaging/monitoring/*
   files "$usr/share/fulcrum/slurm" "$repository"/packaging/slurm/*
   mkdir -p "$usr/share/doc/$package"
-  (cd "$repository" && tar -c docs SECURITY.md {postal,native-btl/openmpi}/README.md packaging/bench/results/*.md \
+  (cd "$repository" && tar -c docs SECURITY.md {postal,native-btl/openmpi}/README.md testing/bench/results/*.md \
     runtime/src/main/resources/org/fulcrum/runtime/abi/syscalls.table) |
     tar -xC "$usr/share/doc/$package" --no-same-owner --no-same-permissions # the manual, and the pages to which it links
   add_manuals fulcrum

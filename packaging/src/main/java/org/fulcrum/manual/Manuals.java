@@ -3,7 +3,7 @@ package org.fulcrum.manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.fulcrum.runtime.node.cli.CommandTree;
+import org.fulcrum.runtime.cli.CommandTree;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 

@@ -3,6 +3,7 @@ package org.fulcrum.runtime;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.work.NodeClock;
@@ -26,6 +28,25 @@ import org.slf4j.Marker;
 class ArchitectureTest {
     private static final String ALL_PACKAGES = "org.fulcrum..";
     private static final String RUNTIME = "org.fulcrum.runtime.";
+
+    /** The packages that make a daemon and its commands out of the engines and the control plane. */
+    private static final String[] DAEMON = Stream.of(
+                    "node", "cli", "jobmanager", "reboot", "slurm", "archive", "member")
+            .map(name -> RUNTIME + name + "..")
+            .toArray(String[]::new);
+
+    @ArchTest
+    static final ArchRule NO_OTHER_PACKAGE_USES_THE_DAEMON = noClasses()
+            .that()
+            .resideOutsideOfPackages(DAEMON)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(DAEMON)
+            .because("the engines, the control plane and the rules must run without a node");
+
+    @ArchTest
+    static final ArchRule PACKAGE_TREES_HAVE_NO_CYCLES =
+            slices().matching(RUNTIME + "(*)..").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule CORE_USES_NO_IO = classes()
@@ -62,8 +83,7 @@ class ArchitectureTest {
             .resideInAPackage(RUNTIME + "lifecycle..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "java.nio..", "java.net..", RUNTIME + "linux..", RUNTIME + "node..", RUNTIME + "slurm..")
+            .resideInAnyPackage("java.nio..", "java.net..", RUNTIME + "linux..")
             .orShould()
             .dependOnClassesThat()
             .belongToAnyOf(File.class, System.class, Thread.class, LockSupport.class, Executors.class, SystemWork.class)
@@ -76,7 +96,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule REQUEUE_STARTS_NO_THREADS = noClasses()
             .that()
-            .resideInAPackage(RUNTIME + "node.requeue..")
+            .resideInAPackage(RUNTIME + "slurm.requeue..")
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(Thread.class, Executors.class, SystemWork.class)
@@ -115,7 +135,7 @@ class ArchitectureTest {
             .resideInAPackage(RUNTIME + "platform..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(RUNTIME + "linux..", RUNTIME + "move..", RUNTIME + "cluster..", RUNTIME + "node..")
+            .resideInAnyPackage(RUNTIME + "linux..", RUNTIME + "move..", RUNTIME + "cluster..")
             .because("the interfaces of platform must not depend on their implementations or users");
 
     @ArchTest
@@ -143,24 +163,24 @@ class ArchitectureTest {
             .because("the transport and the codec of the control plane can then change without other changes");
 
     @ArchTest
-    static final ArchRule ONLY_NODE_USES_PICOCLI_AND_GSON = noClasses()
+    static final ArchRule ONLY_THE_DAEMON_USES_PICOCLI_AND_GSON = noClasses()
             .that()
             .resideInAPackage(ALL_PACKAGES)
             .and()
-            .resideOutsideOfPackage(RUNTIME + "node..")
+            .resideOutsideOfPackages(DAEMON)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("picocli..", "com.google.gson..")
-            .because("only node handles commands and their JSON output");
+            .because("only these packages handle commands and their JSON output");
 
     @ArchTest
-    static final ArchRule ENGINE_USES_NEITHER_CLUSTER_NOR_NODE = noClasses()
+    static final ArchRule ENGINE_DOES_NOT_USE_CLUSTER = noClasses()
             .that()
             .resideInAnyPackage(
                     RUNTIME + "move..", RUNTIME + "home..", RUNTIME + "guest..", RUNTIME + "linux..", RUNTIME + "job..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(RUNTIME + "cluster..", RUNTIME + "node..", RUNTIME + "sim..")
+            .resideInAnyPackage(RUNTIME + "cluster..", RUNTIME + "sim..")
             .because("the engine reaches other nodes through the interface Peers, which node connects to cluster");
 
     @ArchTest
@@ -216,7 +236,6 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage(
                     RUNTIME + "linux..",
-                    RUNTIME + "node..",
                     RUNTIME + "home..",
                     RUNTIME + "guest..",
                     RUNTIME + "move",
@@ -233,11 +252,11 @@ class ArchitectureTest {
             .because("postal <- runtime <- views <- app: the same jar also runs on nodes without a screen");
 
     @ArchTest
-    static final ArchRule ONLY_NODE_PRINTS_TO_STANDARD_OUTPUT = noClasses()
+    static final ArchRule ONLY_THE_DAEMON_PRINTS_TO_STANDARD_OUTPUT = noClasses()
             .that()
             .resideInAPackage(ALL_PACKAGES)
             .and()
-            .resideOutsideOfPackage(RUNTIME + "node..")
+            .resideOutsideOfPackages(DAEMON)
             .should()
             .accessField(System.class, "out")
             .orShould()

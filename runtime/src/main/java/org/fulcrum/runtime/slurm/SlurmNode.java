@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.linux.proc.KernelText;
-import org.fulcrum.runtime.node.config.SlurmRules;
+import org.fulcrum.runtime.member.config.SlurmRules;
 
 /**
  * A node, as Slurm's controller reports it.

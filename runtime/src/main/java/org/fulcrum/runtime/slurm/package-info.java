@@ -1,6 +1,6 @@
 /**
  * Access to Slurm: its commands, its settings, and the cgroups of its jobs. This package decides nothing;
- * {@code node.slurm} does. All classes are thread-safe. Calls of {@link org.fulcrum.runtime.slurm.SlurmController}
+ * {@code slurm.node} does. All classes are thread-safe. Calls of {@link org.fulcrum.runtime.slurm.SlurmController}
  * block for up to 20 s.
  */
 @NullMarked

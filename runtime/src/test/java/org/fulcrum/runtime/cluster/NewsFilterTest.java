@@ -14,7 +14,7 @@ import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.AddressedEntry;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
-import org.fulcrum.runtime.node.membership.ObserverReport;
+import org.fulcrum.runtime.member.membership.ObserverReport;
 import org.jgroups.Address;
 import org.jgroups.protocols.relay.SiteUUID;
 import org.jgroups.util.UUID;

@@ -106,7 +106,7 @@ class SimulationTest {
         assertTrue(o.endings().subList(2, 4).stream().allMatch(end -> end < 1120), o.endings()::toString);
     }
 
-    /** packaging/bench/results/simulator.md has the results of a larger run with 3,000 scenarios. */
+    /** testing/bench/results/simulator.md has the results of a larger run with 3,000 scenarios. */
     @SecondTier
     @Test
     void fulcrumPolicyIsBestInRandomScenarios() {
@@ -144,7 +144,7 @@ class SimulationTest {
         assertTrue(o.moves() <= 8, () -> "three processes leave and return: " + o.log());
     }
 
-    /** packaging/bench/results/simulator.md has the results of a larger run with 10,000 nodes. */
+    /** testing/bench/results/simulator.md has the results of a larger run with 10,000 nodes. */
     @SecondTier
     @Test
     void slowdownStaysLowInLargerCluster() throws InvalidLineException {

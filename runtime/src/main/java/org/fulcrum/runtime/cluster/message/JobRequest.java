@@ -129,7 +129,7 @@ public sealed interface JobRequest {
      */
     record SurveySlurm(String node) implements JobRequest {}
 
-    /** A part of a rolling reboot. The package {@code node.reboot} defines the JSON of each step. */
+    /** A part of a rolling reboot. The package {@code reboot} defines the JSON of each step. */
     record Reboot(Step step, String json) implements JobRequest {
         /** The kinds of requests. The order is part of the wire format. */
         public enum Step {

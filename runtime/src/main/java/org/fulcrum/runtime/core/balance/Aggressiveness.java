@@ -6,7 +6,7 @@ public enum Aggressiveness {
     RELUCTANT(1, 3.0, 0.25, 8.0, 60_000, 1),
     /** Level 2: processes move only for a large gain. */
     CAREFUL(2, 2.0, 0.15, 4.0, 20_000, 2),
-    /** Level 3, the default. The tables in packaging/bench/results/simulator.md were made with this level. */
+    /** Level 3, the default. The tables in testing/bench/results/simulator.md were made with this level. */
     BALANCED(3, 1.2, 0.10, 2.0, 3_000, 4),
     /** Level 4: processes move for each gain that is larger than the measurement error. */
     EAGER(4, 1.1, 0.10, 1.0, 2_000, 6),

@@ -3,7 +3,7 @@ package org.fulcrum.runtime.core.gossip;
 /**
  * Lifetimes of entries in the member table, computed from the cluster size. With n members and w entries per gossip
  * window, a node receives news about each member approximately every n/w seconds (measured in
- * packaging/bench/results/gossip.md). The lifetime is 20 times this interval, but at least 60 s.
+ * testing/bench/results/gossip.md). The lifetime is 20 times this interval, but at least 60 s.
  *
  * <p>An entry is sent and accepted only during the first half of its lifetime. Otherwise, a node that deletes an entry
  * could receive it again from a node that deletes it later.

@@ -4,8 +4,8 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
-import org.fulcrum.runtime.node.jobs.JobEvents;
-import org.fulcrum.runtime.node.jobs.NodeJobs;
+import org.fulcrum.runtime.jobmanager.JobEvents;
+import org.fulcrum.runtime.jobmanager.NodeJobs;
 
 /** The meters of whole jobs. */
 record JobMeters(NodeJobs jobs) {

@@ -15,9 +15,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.jobmanager.NodeJobs;
+import org.fulcrum.runtime.member.membership.ClusterState;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.node.jobs.NodeJobs;
-import org.fulcrum.runtime.node.membership.ClusterState;
 import org.fulcrum.runtime.security.Credentials;
 
 /** Serves {@code /metrics}. Callers are not authenticated, so their connections, time and memory are limited. */

@@ -10,7 +10,7 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Release;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
-import org.fulcrum.runtime.node.membership.ClusterState;
+import org.fulcrum.runtime.member.membership.ClusterState;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.security.Credentials;
 

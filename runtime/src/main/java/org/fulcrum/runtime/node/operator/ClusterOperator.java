@@ -27,20 +27,19 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.reboot.Reboots;
+import org.fulcrum.runtime.archive.LossSource;
+import org.fulcrum.runtime.archive.SiteArchive;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.jobmanager.NodeJobs;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.member.membership.ClusterState;
+import org.fulcrum.runtime.member.membership.Membership;
+import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.move.Engine;
-import org.fulcrum.runtime.node.archive.LossSource;
-import org.fulcrum.runtime.node.archive.SiteArchive;
-import org.fulcrum.runtime.node.jobs.NodeJobs;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
-import org.fulcrum.runtime.node.membership.ClusterState;
-import org.fulcrum.runtime.node.membership.Membership;
-import org.fulcrum.runtime.node.membership.Visibility;
-import org.fulcrum.runtime.node.slurm.NodeSlurm;
 import org.fulcrum.runtime.remotestart.JobConnections;
 import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.scheduling.JobHosts;
@@ -48,6 +47,7 @@ import org.fulcrum.runtime.scheduling.Placement;
 import org.fulcrum.runtime.scheduling.PolicyKeeper;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.slurm.node.NodeSlurm;
 
 /** Queries and commands of one user at this member. Each command goes to the node that carries it out. Thread-safe. */
 public class ClusterOperator implements Operator {

@@ -25,12 +25,11 @@ import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.member.membership.ClusterState;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Reservation;
-import org.fulcrum.runtime.node.membership.ClusterState;
-import org.fulcrum.runtime.node.slurm.SlurmAdmission;
 import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.SiteUser;
 import org.fulcrum.runtime.remotestart.JobOwner;
@@ -43,6 +42,7 @@ import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.slurm.node.SlurmAdmission;
 
 /**
  * Handles requests about the processes whose home is this node. The requests come from local users and from other

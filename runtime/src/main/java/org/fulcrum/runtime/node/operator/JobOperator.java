@@ -15,11 +15,11 @@ import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
-import org.fulcrum.runtime.node.jobs.JobDrainPlan;
-import org.fulcrum.runtime.node.jobs.JobDrainState;
-import org.fulcrum.runtime.node.jobs.order.OrderLeader;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
-import org.fulcrum.runtime.node.socket.ApiJson;
+import org.fulcrum.runtime.jobmanager.JobDrainPlan;
+import org.fulcrum.runtime.jobmanager.JobDrainState;
+import org.fulcrum.runtime.jobmanager.order.OrderLeader;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.member.socket.ApiJson;
 
 /** Sends the queries and orders of one user about jobs to the nodes. Thread-safe. */
 record JobOperator(SiteJobAccess site) implements Jobs {

@@ -10,7 +10,7 @@ import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
-import org.fulcrum.runtime.node.membership.Membership;
+import org.fulcrum.runtime.member.membership.Membership;
 import org.fulcrum.runtime.security.Caller;
 
 /** Asks nodes whose guests they accept. Leaves out nodes that give no answer in time. Blocks. */

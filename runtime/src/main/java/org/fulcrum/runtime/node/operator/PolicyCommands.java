@@ -14,7 +14,7 @@ import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.cluster.request.PolicyOrders;
 import org.fulcrum.runtime.core.balance.PartnerSettings;
 import org.fulcrum.runtime.core.balance.Policy;
-import org.fulcrum.runtime.node.membership.Membership;
+import org.fulcrum.runtime.member.membership.Membership;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.security.Caller;
 

@@ -7,8 +7,8 @@ import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.Reboots;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.node.jobs.survey.JobJson;
-import org.fulcrum.runtime.node.reboot.NodeReboots;
+import org.fulcrum.runtime.jobmanager.survey.JobJson;
+import org.fulcrum.runtime.reboot.NodeReboots;
 
 /**
  * Sends the queries and orders of one user about rolling reboots. Thread-safe.

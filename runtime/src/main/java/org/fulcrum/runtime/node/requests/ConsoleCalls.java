@@ -7,8 +7,8 @@ import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
-import org.fulcrum.runtime.node.reboot.NodeReboots;
-import org.fulcrum.runtime.node.socket.ApiJson;
+import org.fulcrum.runtime.member.socket.ApiJson;
+import org.fulcrum.runtime.reboot.NodeReboots;
 import org.fulcrum.runtime.wire.JobOrderCodec;
 
 /**

@@ -10,10 +10,10 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.jobs.order.FoundJob;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
-import org.fulcrum.runtime.node.jobs.survey.JobRow;
-import org.fulcrum.runtime.node.requeue.SlurmJobs;
+import org.fulcrum.runtime.jobmanager.order.FoundJob;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.survey.JobRow;
+import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
 
 /**
  * The field {@code job} of a request. It names a job by its id, by its id in Slurm, or by a process. The name of a part

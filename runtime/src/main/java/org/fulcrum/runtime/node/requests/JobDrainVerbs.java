@@ -3,7 +3,7 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.JsonObject;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 
 /** Handles the requests of {@code drain --jobs}, by asking the drained node. */
 record JobDrainVerbs(SiteJobAccess site, RequestFields fields) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.jobs.survey.JobRow;
+import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 

@@ -11,9 +11,9 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.jobs.order.FoundJob;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
-import org.fulcrum.runtime.node.jobs.survey.JobRow;
+import org.fulcrum.runtime.jobmanager.order.FoundJob;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.survey.JobRow;
 
 /** Turns the requests of commands for one job into orders, and sends them to their leaders. */
 record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields, MoveReply reply) {

@@ -11,13 +11,13 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
-import org.fulcrum.runtime.node.jobs.survey.JobJson;
-import org.fulcrum.runtime.node.jobs.survey.JobRow;
-import org.fulcrum.runtime.node.jobs.survey.JobSurvey;
-import org.fulcrum.runtime.node.jobs.survey.PartRows;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.survey.JobJson;
+import org.fulcrum.runtime.jobmanager.survey.JobRow;
+import org.fulcrum.runtime.jobmanager.survey.JobSurvey;
+import org.fulcrum.runtime.jobmanager.survey.PartRows;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import org.fulcrum.runtime.node.requeue.SlurmJobs;
+import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
 
 /**
  * Answers the requests that only read the state of jobs.

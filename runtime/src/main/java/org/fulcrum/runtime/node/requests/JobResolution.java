@@ -4,8 +4,8 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
-import org.fulcrum.runtime.node.jobs.survey.JobRow;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.survey.JobRow;
 
 /** Handles the request that resumes or discards the frozen copy of a job in doubt. */
 record JobResolution(SiteJobAccess site, JobArgument name, RequestFields fields) {

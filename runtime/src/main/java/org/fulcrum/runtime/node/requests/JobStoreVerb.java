@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 
 /** Handles the requests about the checkpoint directory and the protection of jobs. */

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.node.jobs.order.SiteJobAccess;
-import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 
 /**

@@ -10,8 +10,8 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.core.balance.MoveLimits;
+import org.fulcrum.runtime.member.socket.VerbHandler;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import org.fulcrum.runtime.node.socket.VerbHandler;
 
 /** Answers a local caller that has ordered the move of a process or a job, and shows it the progress. */
 record MoveReply(ClusterOperator operator, RequestFields fields, VerbHandler.Progress progress) {

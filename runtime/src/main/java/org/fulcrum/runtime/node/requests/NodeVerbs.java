@@ -14,7 +14,7 @@ import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.input.node.NodeIndex;
-import org.fulcrum.runtime.node.jobs.survey.JobJson;
+import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.security.Caller;
 

@@ -5,8 +5,8 @@ import java.util.Set;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.input.node.NodeIndex;
 import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.jobmanager.JobStarts;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
-import org.fulcrum.runtime.node.jobs.JobStarts;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.remotestart.CallerRights;
 

@@ -4,9 +4,9 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.input.file.InvalidFileException;
-import org.fulcrum.runtime.node.access.NodeAccess;
-import org.fulcrum.runtime.node.access.Operation;
-import org.fulcrum.runtime.node.config.LiveConfig;
+import org.fulcrum.runtime.member.access.NodeAccess;
+import org.fulcrum.runtime.member.access.Operation;
+import org.fulcrum.runtime.member.config.LiveConfig;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 

@@ -19,11 +19,11 @@ import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.member.access.NodeAccess;
+import org.fulcrum.runtime.member.access.Operation;
+import org.fulcrum.runtime.member.socket.VerbHandler.Progress;
 import org.fulcrum.runtime.move.process.ProcessStatus;
-import org.fulcrum.runtime.node.access.NodeAccess;
-import org.fulcrum.runtime.node.access.Operation;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import org.fulcrum.runtime.node.socket.VerbHandler.Progress;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 

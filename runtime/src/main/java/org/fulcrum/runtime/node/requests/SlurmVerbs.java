@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.jobmanager.NodeJobs;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
-import org.fulcrum.runtime.node.jobs.NodeJobs;
-import org.fulcrum.runtime.node.membership.Visibility;
+import org.fulcrum.runtime.member.membership.Visibility;
+import org.fulcrum.runtime.member.socket.ApiJson;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
-import org.fulcrum.runtime.node.requeue.NetworkStarts;
-import org.fulcrum.runtime.node.requeue.SlurmJobs;
-import org.fulcrum.runtime.node.socket.ApiJson;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.slurm.requeue.NetworkStarts;
+import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
 
 /** Handles the requests about Slurm at the local socket, whose verbs begin with {@code slurm-}. */
 final class SlurmVerbs {

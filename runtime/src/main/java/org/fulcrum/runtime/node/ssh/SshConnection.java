@@ -36,9 +36,9 @@ import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.api.reboot.Reboots;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.node.socket.ApiJson;
-import org.fulcrum.runtime.node.socket.LocalClient;
-import org.fulcrum.runtime.node.socket.NoNodeException;
+import org.fulcrum.runtime.member.socket.ApiJson;
+import org.fulcrum.runtime.member.socket.LocalClient;
+import org.fulcrum.runtime.member.socket.NoNodeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.Reboots;
-import org.fulcrum.runtime.node.socket.ApiJson;
+import org.fulcrum.runtime.member.socket.ApiJson;
 
 /** The queries and orders for rolling reboots of a console that reaches a node through ssh. */
 record SshReboots(SshConnection connection) implements Reboots {

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.node.socket.LocalClient;
-import org.fulcrum.runtime.node.socket.NoNodeException;
+import org.fulcrum.runtime.member.socket.LocalClient;
+import org.fulcrum.runtime.member.socket.NoNodeException;
 import org.fulcrum.runtime.platform.DefaultPaths;
 
 /** A process of ssh that forwards a Unix socket in a private directory to the socket of a node. It opens no port. */

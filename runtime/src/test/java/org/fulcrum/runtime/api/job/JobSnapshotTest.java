@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.fulcrum.runtime.node.socket.ApiJson;
+import org.fulcrum.runtime.member.socket.ApiJson;
 import org.junit.jupiter.api.Test;
 
 class JobSnapshotTest {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Optional;
-import org.fulcrum.runtime.node.socket.ApiJson;
+import org.fulcrum.runtime.member.socket.ApiJson;
 import org.junit.jupiter.api.Test;
 
 class SwitchOffAnswerTest {

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
  * contains the whole member table, n·e^T/(n−1+e^T) nodes have an entry that is younger than T periods. The average age
  * is then ln n periods.
  *
- * <p>The test also checks the table in packaging/bench/results/gossip.md, which comes from this simulation. If the
- * table is outdated, the failure shows the correct one.
+ * <p>The test also checks the table in testing/bench/results/gossip.md, which comes from this simulation. If the table
+ * is outdated, the failure shows the correct one.
  */
 class GossipTheoryTest {
-    private static final Path DOCUMENT = Path.of("../packaging/bench/results/gossip.md");
+    private static final Path DOCUMENT = Path.of("../testing/bench/results/gossip.md");
     private static final List<Integer> SIZES =
             TestRun.quickOrFull(List.of(64, 256, 1024), List.of(64, 256, 1024, 4096, 10_000));
     private static final int[] MAX_AGES = {1, 2, 4, 6, 8, 10, 12};
@@ -66,7 +66,7 @@ class GossipTheoryTest {
         String text = String.join("\n", table);
         assertTrue(
                 Files.readString(DOCUMENT).contains(text),
-                () -> "packaging/bench/results/gossip.md must contain this table:\n" + text);
+                () -> "testing/bench/results/gossip.md must contain this table:\n" + text);
     }
 
     private static void checkFull(int nodes, AgeCensus census) {

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.reboot.RebootUnderTest;
+import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.SlurmJob;
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.requeue.SlurmFaultPoint;
+import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 

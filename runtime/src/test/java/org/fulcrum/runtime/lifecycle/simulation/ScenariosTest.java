@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
-import org.fulcrum.runtime.node.requeue.SlurmFaultPoint;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
 import org.junit.jupiter.api.Test;
 
 /** Simulates chosen orders of events, and checks times that random schedules leave open. */

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.node.allocation.LocalSlurm;
-import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.allocation.LocalSlurm;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 
 /** Slurm's processes on one node. {@code openFor} has the jobs for which the node must stay open in Slurm. */
 record VirtualCgroups(VirtualMachine machine, Set<String> openFor) implements LocalSlurm {

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.jobmanager.LifecycleUnderTest;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
-import org.fulcrum.runtime.node.config.SlurmRules;
-import org.fulcrum.runtime.node.jobs.LifecycleUnderTest;
-import org.fulcrum.runtime.node.requeue.SlurmPorts;
+import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.requeue.SlurmPorts;
 
 /** One run of a daemon: the real controller and steps, with models behind their ports. */
 final class VirtualDaemon {

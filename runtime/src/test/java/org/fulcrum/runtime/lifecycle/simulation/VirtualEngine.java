@@ -19,8 +19,8 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.job.move.JobStorage;
+import org.fulcrum.runtime.jobmanager.ScriptedJobMoves;
 import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.node.jobs.ScriptedJobMoves;
 
 /** The moves that begin on one node. */
 final class VirtualEngine extends ScriptedJobMoves {

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.jobmanager.UnguardedJobs;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
-import org.fulcrum.runtime.node.jobs.UnguardedJobs;
-import org.fulcrum.runtime.node.reboot.RebootUnderTest;
-import org.fulcrum.runtime.node.requeue.RequeueRecord;
+import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.slurm.requeue.RequeueRecord;
 
 /** A node's hardware, disk and processes: all that outlives its daemon. */
 final class VirtualMachine implements RebootUnderTest.Host {

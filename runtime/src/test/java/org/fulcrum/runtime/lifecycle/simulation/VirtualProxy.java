@@ -11,8 +11,8 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
-import org.fulcrum.runtime.node.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 
 /** The proxy or a holder of one allocation, as native-btl/slurm behaves, and the cgroup that ends with it. */
 final class VirtualProxy implements SlurmAllocation {

@@ -1,0 +1,98 @@
+package org.fulcrum.runtime.cli.cluster;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import org.fulcrum.runtime.cli.text.ExitStatus;
+import org.fulcrum.runtime.cli.text.Tables;
+import org.fulcrum.runtime.cli.text.Verb;
+import org.fulcrum.runtime.member.socket.LocalClient;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "decisions",
+        description = "Shows the moves that nodes have ordered automatically, and the moves that they recommend.",
+        footer = {
+            "",
+            "Nodes update their recommendations every second. Automatic migrations are shown as long as the home node of",
+            "the process stores them.",
+            "",
+            "Exit status: 0 done; 1 with --apply, a move was refused or rolled back.",
+            "",
+            "Examples:",
+            "  fulcrum decisions                 with the reasons, in words and numbers",
+            "  fulcrum decisions --apply         order all recommended moves",
+            "  fulcrum decisions --json | jq .recommendations"
+        })
+public final class DecisionsVerb extends Verb {
+    @Option(names = "--apply", description = "Order the recommended moves, one after the other.")
+    private boolean apply;
+
+    @Override
+    protected int run(LocalClient node) throws IOException {
+        JsonObject answer = node.ask(request("snapshot"), Verb::ignoreProgress);
+        if (!isOk(answer)) {
+            return printRefusal(answer);
+        }
+        JsonObject snapshot = answer.getAsJsonObject("snapshot");
+        JsonArray recommendations = snapshot.getAsJsonArray("recommendations");
+        JsonArray moved = new JsonArray();
+        for (JsonElement activity : snapshot.getAsJsonArray("activities")) {
+            if (!Tables.text(activity.getAsJsonObject(), "why").isEmpty()) {
+                moved.add(activity);
+            }
+        }
+        if (apply) {
+            return applyAll(node, recommendations);
+        }
+        if (json()) {
+            JsonObject both = new JsonObject();
+            both.add("recommendations", recommendations);
+            both.add("moved", moved);
+            print(both);
+        } else {
+            lines(recommendations, moved).forEach(out()::println);
+            out().flush();
+        }
+        return ExitStatus.DONE;
+    }
+
+    private static List<String> lines(JsonArray recommendations, JsonArray moved) {
+        return recommendations.isEmpty() && moved.isEmpty()
+                ? List.of("no recommended moves, and no automatic migrations")
+                : Tables.decisions(recommendations, moved);
+    }
+
+    private int applyAll(LocalClient node, JsonArray recommendations) throws IOException {
+        int status = ExitStatus.DONE;
+        JsonArray results = new JsonArray();
+        for (JsonElement element : recommendations) {
+            JsonObject r = element.getAsJsonObject();
+            boolean isOfJob = Tables.text(r, "wholeJob").equals("true");
+            JsonObject request = request(isOfJob ? "job-migrate" : "migrate");
+            request.addProperty(isOfJob ? "job" : "process", Tables.text(r, "process"));
+            request.addProperty("to", Tables.text(r, "to"));
+            JsonObject answer = node.ask(request, Verb::ignoreProgress);
+            status = isOk(answer) ? status : ExitStatus.REFUSED;
+            String text = answer.has("result")
+                    ? Tables.text(answer.getAsJsonObject("result"), "text")
+                    : Tables.text(answer, "message");
+            r.addProperty("result", text);
+            results.add(r);
+            if (!json()) {
+                out().println("%s: %s".formatted(Tables.text(r, "process"), text));
+                out().flush();
+            }
+        }
+        if (json()) {
+            print(results);
+        } else if (recommendations.isEmpty()) {
+            out().println("no recommended moves");
+            out().flush();
+        }
+        return status;
+    }
+}

@@ -1,0 +1,217 @@
+package org.fulcrum.runtime.cli.cluster;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.cli.job.JobDrainCommand;
+import org.fulcrum.runtime.cli.select.NodeNames;
+import org.fulcrum.runtime.cli.text.CommandException;
+import org.fulcrum.runtime.cli.text.ExitStatus;
+import org.fulcrum.runtime.cli.text.Table;
+import org.fulcrum.runtime.cli.text.Targets;
+import org.fulcrum.runtime.cli.text.Verb;
+import org.fulcrum.runtime.jobmanager.survey.JobJson;
+import org.fulcrum.runtime.member.socket.LocalClient;
+import org.fulcrum.runtime.reboot.NodeReboots;
+import org.fulcrum.runtime.reboot.RebootPlan;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "reboot",
+        description = "Makes a rolling reboot without losing a job: drains, reboots, checks and reopens each node.",
+        footer = {
+            "",
+            "Each node runs its own reboot.command and reboot.check. The reboot continues without you, and stops at the",
+            "first node that fails its check or does not return. A node whose job cannot leave has its turn last, and",
+            "then waits for that job's end. Requires the role admin; --status requires viewer.",
+            "",
+            "Exit status: 0 ordered, running or done; 1 refused, cancelled or failed.",
+            "",
+            "Examples:",
+            "  fulcrum reboot 'n[1-64]' --plan",
+            "  fulcrum reboot 'n[1-64]' --at-once 4 --hibernate --reason 'new kernel'",
+            "  fulcrum reboot --status --wait"
+        })
+public final class RebootVerb extends Verb {
+    private static final long POLL_NANOS = 500_000_000;
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "NODES",
+            description = "The nodes in the order of their turns, also as n1,n3, n[1-8] or all.")
+    private List<String> lists = List.of();
+
+    @Option(
+            names = "--at-once",
+            paramLabel = "N",
+            description = "Max number of nodes that are out of service (default: 1).")
+    private @Nullable Integer atOnce;
+
+    @Option(
+            names = "--hibernate",
+            description = "Store the jobs for which no node has room. They resume by themselves.")
+    private boolean hibernate;
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, shown by `fulcrum nodes` and `sinfo -R`.")
+    private String reason = "";
+
+    @Option(
+            names = {"--plan", "--dry-run"},
+            description = "Show what each node's jobs would do now. Changes nothing.")
+    private boolean plan;
+
+    @Option(names = "--wait", description = "Wait for the end. Ctrl-C does not stop the reboot.")
+    private boolean wait;
+
+    @Option(names = "--status", description = "Show the progress of the latest reboot.")
+    private boolean status;
+
+    @Option(names = "--cancel", description = "Stop after the present nodes.")
+    private boolean cancel;
+
+    @Override
+    protected int run(LocalClient local) throws IOException {
+        if (lists.size() == 1
+                && lists.getFirst().matches("status|cancel")
+                && !NodeNames.of(local).knows(lists.getFirst())) {
+            status |= lists.contains("status");
+            cancel |= lists.contains("cancel");
+            lists = List.of();
+        }
+        if (Stream.of(!lists.isEmpty(), status, cancel)
+                        .filter(isGiven -> isGiven)
+                        .count()
+                != 1) {
+            throw CommandException.usage("give nodes, or --status, or --cancel");
+        }
+        if (lists.isEmpty() && (plan || hibernate || atOnce != null || !reason.isEmpty())) {
+            throw CommandException.usage("--plan, --hibernate, --at-once and --reason require nodes");
+        }
+        JsonObject request = question(status ? "status" : cancel ? "cancel" : plan ? "preview" : "order");
+        if (!lists.isEmpty()) {
+            RebootOrder order = order(local);
+            request.addProperty("order", JobJson.GSON.toJson(order));
+            if (plan) {
+                return printPlan(order, require(local, request).getAsJsonArray("reboot"));
+            }
+        }
+        JsonObject answer = require(local, request);
+        local.close(); // each further request has its own connection, so that the wait survives a restart
+        return printEnd(wait ? await(answer) : answer);
+    }
+
+    private static JsonObject question(String step) {
+        JsonObject request = request("reboot");
+        request.addProperty("step", step);
+        return request;
+    }
+
+    private RebootOrder order(LocalClient local) throws IOException {
+        try {
+            return new RebootOrder(
+                    NodeNames.of(local).resolveAll(lists).names(),
+                    Objects.requireNonNullElse(atOnce, 1),
+                    hibernate,
+                    reason);
+        } catch (IllegalArgumentException wrong) {
+            throw CommandException.usage(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private int printPlan(RebootOrder order, JsonArray problems) throws IOException {
+        problems.forEach(problem -> warn(problem.getAsString()));
+        if (!problems.isEmpty()) {
+            return ExitStatus.REFUSED;
+        }
+        warn("each node's plan assumes that the previous node is idle, and that all others are as they are now");
+        warn("a node with a job that stays has its turn last, and the reboot then waits for the end of that job");
+        return forEach(new Targets(order.nodes(), true), node -> {
+            if (!json()) {
+                out().println(node + ":");
+                out().flush();
+            }
+            return new JobDrainCommand(this, node, reason, false, hibernate, 0).printPlan(order.nodes());
+        });
+    }
+
+    private static NodeReboots.Status statusIn(JsonObject answer) {
+        return JobJson.GSON.fromJson(answer.get("reboot"), NodeReboots.Status.class);
+    }
+
+    /** Prints each change on standard error. */
+    private JsonObject await(JsonObject first) throws IOException {
+        Map<String, String> shown = new HashMap<>();
+        JsonObject answer = first;
+        while (isOk(answer) && statusIn(answer).state().equals(NodeReboots.Status.RUNNING)) {
+            for (RebootPlan.Node node :
+                    Objects.requireNonNull(statusIn(answer).plan()).nodes()) {
+                String line = node.name() + " is " + word(node)
+                        + (node.stage() == RebootStage.BLOCKED ? ": " + node.detail() : "");
+                if (node.stage() != RebootStage.WAITING && !line.equals(shown.put(node.name(), line)) && !json()) {
+                    err().println(PlainText.of(line));
+                    err().flush();
+                }
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+            answer = askAgain(question("status"));
+        }
+        return answer;
+    }
+
+    private static String word(RebootPlan.Node node) {
+        return node.stage().name().toLowerCase(Locale.ROOT);
+    }
+
+    private int printEnd(JsonObject answer) {
+        if (!isOk(answer)) {
+            return printRefusal(answer);
+        }
+        NodeReboots.Status end = statusIn(answer);
+        if (json()) {
+            print(answer.get("reboot"));
+        } else {
+            lines(end).forEach(line -> out().println(PlainText.of(line)));
+            out().flush();
+        }
+        return end.state().equals("failed") || end.state().equals("cancelled") && !cancel
+                ? ExitStatus.REFUSED
+                : ExitStatus.DONE;
+    }
+
+    static List<String> lines(NodeReboots.Status status) {
+        RebootPlan known = status.plan();
+        if (known == null) {
+            return List.of("this node knows no rolling reboot");
+        }
+        List<String> lines = new ArrayList<>(List.of("rolling reboot by %s, led by %s: %s, %d of %d nodes done%s"
+                .formatted(
+                        known.by(),
+                        known.leader(),
+                        status.state(),
+                        known.count(RebootStage.DONE),
+                        known.nodes().size(),
+                        known.stop().isEmpty() ? "" : "; " + known.stop())));
+        Table table = new Table("NODE", "STAGE", "DETAIL");
+        known.nodes().forEach(node -> table.row(node.name(), word(node), node.detail()));
+        lines.addAll(table.lines());
+        known.warnings().forEach(text -> lines.add("warning: " + text));
+        if (!status.note().isEmpty()) {
+            lines.add(status.note());
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,33 @@
+package org.fulcrum.runtime.cli.text;
+
+import java.util.Locale;
+
+/** Formats numbers with their units for people. All methods are pure functions. */
+public final class Amount {
+    private Amount() {}
+
+    public static String percent(double percent) {
+        return String.format(Locale.ROOT, "%.0f %%", percent);
+    }
+
+    /** Formats the part of time in which tasks waited for a resource, in percent. The kernel calls it pressure. */
+    public static String pressure(double percent) {
+        return String.format(Locale.ROOT, "%.1f %%", percent);
+    }
+
+    public static String millis(double millis) {
+        return millis < 10_000
+                ? String.format(Locale.ROOT, "%.0f ms", millis)
+                : String.format(Locale.ROOT, "%.1f s", millis / 1000);
+    }
+
+    public static String age(long millis) {
+        return millis < 60_000
+                ? String.format(Locale.ROOT, "%.1f s", millis / 1000.0)
+                : String.format(Locale.ROOT, "%.0f min", millis / 60_000.0);
+    }
+
+    public static String decimal(double number) {
+        return String.format(Locale.ROOT, "%.2f", number);
+    }
+}

@@ -1,5 +1,0 @@
-/** Verbs that show and control nodes, sites and the policy. */
-@NullMarked
-package org.fulcrum.runtime.node.cli.cluster;
-
-import org.jspecify.annotations.NullMarked;

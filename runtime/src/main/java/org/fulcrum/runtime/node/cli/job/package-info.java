@@ -1,5 +1,0 @@
-/** The verbs for whole jobs, and their output. */
-@NullMarked
-package org.fulcrum.runtime.node.cli.job;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Verbs that start, list and move programs. */
-@NullMarked
-package org.fulcrum.runtime.node.cli.program;
-
-import org.jspecify.annotations.NullMarked;

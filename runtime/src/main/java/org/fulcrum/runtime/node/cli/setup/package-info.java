@@ -1,5 +1,0 @@
-/** Verbs that set up, check and run a node, and verbs for keys. */
-@NullMarked
-package org.fulcrum.runtime.node.cli.setup;
-
-import org.jspecify.annotations.NullMarked;

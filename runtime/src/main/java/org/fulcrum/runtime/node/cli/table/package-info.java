@@ -1,5 +1,0 @@
-/** Tables whose columns and order the user can choose. */
-@NullMarked
-package org.fulcrum.runtime.node.cli.table;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The parts that all verbs share: their base class, tables, amounts and exit statuses. */
-@NullMarked
-package org.fulcrum.runtime.node.cli.text;
-
-import org.jspecify.annotations.NullMarked;

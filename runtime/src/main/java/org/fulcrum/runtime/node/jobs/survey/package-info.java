@@ -1,5 +1,0 @@
-/** Asks the nodes of a site about their jobs, and joins the reports. */
-@NullMarked
-package org.fulcrum.runtime.node.jobs.survey;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Measures a node and its processes, and builds the node's reports for other members.
- * {@link org.fulcrum.runtime.node.report.ReportAssembly} creates a report at each heartbeat.
- */
-@NullMarked
-package org.fulcrum.runtime.node.report;
-
-import org.jspecify.annotations.NullMarked;

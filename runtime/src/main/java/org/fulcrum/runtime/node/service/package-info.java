@@ -1,7 +1,0 @@
-/**
- * Connects a node to its service manager: signals, the state of the service, and journald. All classes are thread-safe.
- */
-@NullMarked
-package org.fulcrum.runtime.node.service;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package org.fulcrum.runtime.reboot;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.wire.RecordFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The latest rolling reboot that this node knows. It survives a reboot. Thread-safe. */
+final class PlanStore {
+    private static final Logger LOG = LoggerFactory.getLogger(PlanStore.class);
+    private static final int VERSION = 1;
+    private static final String NAME = "latest";
+
+    private final RecordFiles<RebootPlan> files;
+    private volatile Optional<RebootPlan> plan = Optional.empty();
+
+    /** The nodes of a plan that have not been rebooted yet. */
+    private volatile Set<String> due = Set.of();
+
+    PlanStore(Path stateDirectory) {
+        files = new RecordFiles<>(stateDirectory.resolve("reboot"), ".plan", RebootPlan.class, VERSION);
+        try {
+            files.readAll().stream().findFirst().ifPresent(this::set);
+        } catch (IOException e) {
+            LOG.error(LogEvent.FILE_ERROR, "cannot read the latest rolling reboot: {}", Failures.describe(e));
+        }
+    }
+
+    Optional<RebootPlan> get() {
+        return plan;
+    }
+
+    boolean isDue(String node) {
+        return due.contains(node);
+    }
+
+    private void set(RebootPlan next) {
+        plan = Optional.of(next);
+        due = next.nodes().stream()
+                .filter(node -> node.stage() == RebootStage.WAITING || node.isPostponed())
+                .map(RebootPlan.Node::name)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Takes a plan unless a later one is known, and returns the latest. A cancellation stays, even if the plan does not
+     * have it. Only a change that a new runtime needs goes to the disk.
+     */
+    synchronized RebootPlan merge(RebootPlan other) throws IOException {
+        RebootPlan known = plan.orElse(other);
+        RebootPlan next;
+        if (known.isSameAs(other)) {
+            next = (other.version() >= known.version() ? other : known)
+                    .stopped(known.stop())
+                    .stopped(other.stop());
+        } else {
+            next = other.startedMillis() >= known.startedMillis() ? other : known;
+        }
+        if (plan.isEmpty() || !essenceOf(next).equals(essenceOf(known))) {
+            files.store(NAME, next);
+        }
+        set(next);
+        return next;
+    }
+
+    private static List<?> essenceOf(RebootPlan plan) {
+        return List.of(
+                plan.startedMillis(),
+                plan.stop(),
+                plan.nodes().stream().map(node -> node.stage() + node.boot()).toList());
+    }
+}

@@ -1,0 +1,97 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.slurm.SlurmJob;
+
+/**
+ * Gives a stored job to a new Slurm job of the same user, after its own Slurm job has ended. Each step can be repeated.
+ * Thread-safe.
+ */
+record Adoptions(SlurmContext context) {
+    /** The variable with which a user names the stored job. */
+    static final String VARIABLE = "FULCRUM_RESUME";
+
+    /** Returns how a user continues a job that Slurm no longer has. */
+    static String advice(Job job) {
+        return "its user can continue it with `sbatch "
+                + (job.hasPeers() ? "--nodes=" + job.parts().size() + " " : "") + "--export=ALL," + VARIABLE + "="
+                + Job.wholeId(job.id()) + " --wrap=false` and the options for its CPUs, memory and time";
+    }
+
+    /**
+     * Lets a job resume in the allocation of a proxy. Returns why that is refused.
+     *
+     * @throws OperatorException if the checkpoint directory fails
+     */
+    Optional<String> adopt(String jobId, String slurmId, int uid) throws IOException, OperatorException {
+        Optional<Job> stored =
+                jobId.matches("j-[a-z0-9]{12}") ? entryOf(jobId, uid).map(Adoptions::jobIn) : Optional.empty();
+        if (stored.isEmpty()) {
+            return Optional.of("it names no stored job of this user; see `fulcrum jobs`");
+        }
+        Job job = stored.get();
+        if (!job.isOfSlurm()) {
+            return Optional.of("the stored job is no Slurm job; use `fulcrum resume`");
+        }
+        SlurmJob next = context.slurm()
+                .job(slurmId)
+                .orElseThrow(() -> new IOException("the controller does not know job " + slurmId));
+        Optional<String> obstacle = obstacle(job, context.slurm().job(job.slurmId()), next);
+        if (obstacle.isPresent()) {
+            return obstacle;
+        }
+        // The first part is the last one, because its label decides about the whole job.
+        for (int position = Math.max(1, job.parts().size()) - 1; position >= 0; position--) {
+            Optional<StoreEntry> part = entryOf(job.idOfPart(position), uid);
+            if (part.isEmpty()) {
+                return Optional.of("the part " + job.idOfPart(position) + " is not stored");
+            }
+            context.moves().storage().relabel(part.get(), jobIn(part.get()).withSlurmId(slurmId));
+        }
+        Ticket ticket = Ticket.issue(
+                        next,
+                        jobId,
+                        Ticket.State.QUEUED,
+                        job.isProtected() ? Set.of(Ticket.Flag.PROTECTED) : Set.of(),
+                        next.times().startSeconds() * 1000)
+                .withRestarts(next.restarts() - 1);
+        context.slurm().change(slurmId, now -> List.of(TicketSettings.comment(now, ticket)));
+        return Optional.empty();
+    }
+
+    /** Returns why the Slurm job {@code next} must not take a job. */
+    static Optional<String> obstacle(Job job, Optional<SlurmJob> former, SlurmJob next) {
+        if (next.owner().uid() != job.uid()
+                || Ticket.of(next)
+                        .filter(ticket -> !ticket.job().equals(job.id()))
+                        .isPresent()) {
+            return Optional.of("this allocation belongs to another job");
+        }
+        Optional<SlurmJob> own =
+                former.filter(found -> !found.id().equals(next.id()) && StoredSlurmJobs.isRecordOf(job, found));
+        if (own.filter(found -> !found.isOver()).isPresent()) {
+            return Optional.of("Slurm still has the stored job as " + job.slurmId() + "; use `fulcrum resume`");
+        }
+        if (own.filter(found -> StoredSlurmJobs.careFor(found) == StoredSlurmJobs.Care.END)
+                .isPresent()) {
+            return Optional.of("the stored job was cancelled, or has used up its time");
+        }
+        int nodes = Math.max(1, job.parts().size());
+        return Optional.of("the stored job needs --nodes=" + nodes)
+                .filter(_ -> next.demands().nodeCount() != nodes);
+    }
+
+    private Optional<StoreEntry> entryOf(String id, int uid) throws OperatorException {
+        return context.images().imageOf(id).filter(entry -> jobIn(entry).uid() == uid);
+    }
+
+    private static Job jobIn(StoreEntry entry) {
+        return entry.label().orElseThrow().job();
+    }
+}

@@ -1,0 +1,121 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.SlurmException;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmNode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The steps of a {@link Requeue} that ask Slurm for the new allocation. */
+record AllocationSteps(RequeueState state) {
+    private static final Logger LOG = LoggerFactory.getLogger(AllocationSteps.class);
+
+    void requeue(SlurmJob slurmJob) throws IOException {
+        Ticket ticket = state.ticket();
+        LOG.info(
+                LogEvent.SLURM_HANDOVER,
+                "requeuing job {} for an allocation on {}",
+                state.job().label(),
+                state.record().isPinned() ? state.record().target() : "any node");
+        if (state.record().isPinned() || ticket.goesFirst()) {
+            state.turn()
+                    .keep(
+                            slurmJob,
+                            state.record().isPinned() && !state.isLocal()
+                                    ? Set.of(state.record().target())
+                                    : Set.of(),
+                            Math.ceilDiv(ticket.leftSeconds(), 60));
+        }
+        state.context().slurm().requeue(slurmJob, state.record().isPinned() || ticket.state() == Ticket.State.HELD);
+        state.noteRequeue();
+        state.forgetRelease();
+        state.context().reached(SlurmFaultPoint.SLURM_REQUEUED);
+    }
+
+    void release(SlurmJob slurmJob) throws IOException {
+        try {
+            state.reservation().bind(slurmJob, state.record());
+        } catch (SlurmException failed) {
+            // If the controller answers this question, it has refused the request.
+            if (state.context()
+                    .slurm()
+                    .job(state.job().slurmId())
+                    .filter(SlurmJob::isPending)
+                    .isPresent()) {
+                leaveTarget(
+                        "Slurm has no room on " + state.record().target() + ": " + failed.getMessage(),
+                        state.record().restarts());
+            }
+            throw failed;
+        }
+        if (state.isLocal()) {
+            openLocalNode();
+        }
+        if (state.isLocal() || state.job().hasPeers()) {
+            state.context().tickets().awaitNextSecond();
+        }
+        state.context().slurm().release(slurmJob);
+        state.noteRelease();
+        state.turn().pass();
+        state.context().reached(SlurmFaultPoint.SLURM_RELEASED);
+    }
+
+    void switchTarget(SlurmJob slurmJob) throws IOException {
+        if (slurmJob.isPending()) {
+            state.context().slurm().hold(slurmJob);
+        }
+        leaveTarget(
+                "Slurm has not started the job on " + state.record().target() + " within 90 s: " + slurmJob.reason(),
+                slurmJob.isPending() ? state.record().restarts() : slurmJob.restarts());
+    }
+
+    /** A job with processes alternates between this node and the first target. */
+    private void leaveTarget(String cause, int restarts) throws IOException {
+        if (state.fate() == JobProcesses.Fate.IS_STORED) {
+            dropTarget(cause);
+            return;
+        }
+        state.setResult(state.cancelledBy().isPresent() ? state.cancelled() : RequeueState.rolledBack(cause));
+        state.store(state.record()
+                .withTarget(
+                        state.isLocal() && state.cancelledBy().isEmpty()
+                                ? state.record().firstTarget()
+                                : state.context().self(),
+                        restarts));
+        state.forgetRelease();
+    }
+
+    void dropTarget(String cause) throws IOException {
+        state.warnings()
+                .accept(Obstacle.SLURM.warning(cause + "; the job is stored, and resumes where Slurm starts it"));
+        state.store(state.record().withTarget(Job.STORAGE, state.record().restarts()));
+    }
+
+    void queue(SlurmJob slurmJob) throws IOException {
+        state.context().tickets().queue(slurmJob, state.ticket());
+        state.turn().pass();
+        state.context().reached(SlurmFaultPoint.SLURM_QUEUED);
+        state.store(state.record().with(RequeueRecord.Stage.DONE));
+    }
+
+    void openLocalNode() throws IOException {
+        state.context().local().keepOpen(state.job().id(), true);
+        Optional<SlurmNode> drained =
+                state.context().slurm().node(state.context().self()).filter(SlurmNode::isDrained);
+        if (drained.isPresent()) {
+            state.store(state.record()
+                    .withDrainReason(
+                            drained.get().reason().isEmpty()
+                                    ? "unknown"
+                                    : drained.get().reason()));
+            state.context().slurm().resume(state.context().self());
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds out whether a proxy must start its script, or must wait for a job that has started before. Thread-safe. */
+final class AwaitedJobs {
+    private static final Logger LOG = LoggerFactory.getLogger(AwaitedJobs.class);
+
+    private final SlurmContext context;
+    private final AtomicBoolean isStoreFailing = new AtomicBoolean();
+
+    AwaitedJobs(SlurmContext context) {
+        this.context = context;
+    }
+
+    /**
+     * A job for which a proxy must wait. With {@code restarts}, the job has died, and continues from its checkpoint.
+     */
+    record Awaited(String id, boolean restarts) {}
+
+    /**
+     * Returns the job of a proxy that starts after a requeue.
+     *
+     * @throws OperatorException {@code not-now} while the last copy of a protected job may still run, or while the
+     *     checkpoint directory cannot be read
+     */
+    Optional<Awaited> afterRequeue(String slurmId, int uid) throws IOException, OperatorException {
+        Optional<SlurmJob> job = context.slurm().job(slurmId);
+        Optional<Ticket> ticket = job.flatMap(Ticket::of);
+        if (ticket.isEmpty() && job.filter(found -> found.restarts() == 0).isPresent()) {
+            return Optional.empty(); // sbatch has passed on the variables of a requeued job
+        }
+        if (ticket.filter(Ticket::isOpen).isPresent()) {
+            return ticket.map(open -> new Awaited(open.job(), open.isOfRestart()));
+        }
+        Optional<String> protectedId = ticket.filter(Ticket::isProtected).map(Ticket::job);
+        if (protectedId.isPresent() && !context.canStore()) {
+            throw new OperatorException(
+                    Obstacle.STORAGE.code(),
+                    "the job may have a checkpoint, but this node has no checkpoint.directory");
+        }
+        // A controller that has crashed may have lost the ticket.
+        List<StoreEntry> entries = protectedId.isPresent()
+                ? list(protectedId.get(), uid).stream()
+                        .filter(entry -> entry.user().uid() == uid)
+                        .toList()
+                : entriesOf(slurmId, uid);
+        Optional<StoreEntry> stored = entries.stream().filter(StoreEntry::isJob).findFirst();
+        if (stored.isPresent()) {
+            return Optional.of(new Awaited(stored.get().jobId(), protectedId.isPresent()));
+        }
+
+        Optional<String> home = entries.stream()
+                .filter(AwaitedJobs::mayBecomeJob)
+                .map(entry -> entry.lease().map(ImageLease::node).orElse(""))
+                .findFirst()
+                .or(() -> protectedId.flatMap(context.ports().site()::livingHome));
+        if (home.isPresent()) {
+            context.peers().reportChange(List.of(SlurmController.slurmName(home.get())), slurmId);
+            throw new OperatorException("not-now", "the last copy of the job may still run");
+        }
+        if (ticket.isPresent()) {
+            context.tickets().remove(slurmId, ticket.get().job());
+        }
+        return Optional.empty();
+    }
+
+    /** A listing may miss a lease that is being renamed. */
+    static boolean mayBecomeJob(StoreEntry entry) {
+        return entry.lease()
+                .map(lease -> lease.stage() == ImageLease.Stage.GUARDED)
+                .orElse(entry.label().isPresent());
+    }
+
+    /** Returns the job of a proxy whose script was killed, if that was the first step of its protection. */
+    Optional<Awaited> afterKill(String slurmId, int uid) throws OperatorException {
+        return entriesOf(slurmId, uid).stream()
+                .filter(StoreEntry::isJob)
+                .findFirst()
+                .map(entry -> new Awaited(entry.jobId(), false));
+    }
+
+    /** After any other error than {@code not-now}, a proxy decides by the ticket alone, or gives up after 30 min. */
+    private List<StoreEntry> list(String jobId, int uid) throws OperatorException {
+        try {
+            List<StoreEntry> entries = context.images().entries(jobId);
+            for (StoreEntry entry : entries) {
+                // A damaged label of another job must not keep all requeued jobs of its user waiting.
+                if (entry.isUnreadable() && entry.mayBelongTo(uid)) {
+                    throw new OperatorException(
+                            Obstacle.STORAGE.code(), entry.name() + " cannot be read: " + entry.problem());
+                }
+            }
+            isStoreFailing.set(false);
+            return entries;
+        } catch (OperatorException e) {
+            if (!isStoreFailing.getAndSet(true)) {
+                LOG.warn(
+                        LogEvent.SLURM_FAILED,
+                        "a requeued job waits for the checkpoint directory, where it may be stored: {}",
+                        e.getMessage());
+            }
+            throw new OperatorException("not-now", "the job may be stored, but " + e.getMessage());
+        }
+    }
+
+    /** The youngest job is first. */
+    private List<StoreEntry> entriesOf(String slurmId, int uid) throws OperatorException {
+        return list("", uid).stream()
+                .filter(entry -> entry.label()
+                        .map(StoredJob::job)
+                        .filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() == 0)
+                        .isPresent())
+                .sorted(Comparator.comparingLong(
+                        entry -> -entry.label().orElseThrow().job().startedMillis()))
+                .toList();
+    }
+}

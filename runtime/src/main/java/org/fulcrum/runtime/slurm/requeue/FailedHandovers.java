@@ -1,0 +1,47 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.slurm.node.AwayProcesses;
+
+/**
+ * Counts the handovers that have failed after their requeue, so that a drain does not repeat them without end.
+ * Thread-safe.
+ */
+final class FailedHandovers {
+    static final int MAX_PER_JOB = 2;
+
+    private record Failures(int count, String lastTarget, String lastCause) {}
+
+    private final Map<String, Failures> byJob = AwayProcesses.latestJobs();
+
+    void add(String jobId, String target, String cause) {
+        byJob.merge(
+                jobId, new Failures(1, target, cause), (earlier, _) -> new Failures(earlier.count + 1, target, cause));
+    }
+
+    /** Leaves out the node on which a job's last handover has failed, unless that node is the only one. */
+    Set<String> withoutLastTarget(String jobId, Set<String> nodes) {
+        Failures failures = byJob.get(jobId);
+        return failures == null || nodes.size() == 1
+                ? nodes
+                : nodes.stream()
+                        .filter(node -> !node.equals(failures.lastTarget))
+                        .collect(Collectors.toSet());
+    }
+
+    /** Returns why a drain must not try a job again. */
+    Optional<String> obstacle(String jobId) {
+        return Optional.ofNullable(byJob.get(jobId))
+                .filter(failures -> failures.count >= MAX_PER_JOB)
+                .map(failures -> "stays after " + failures.count
+                        + " failed handovers, until somebody orders the drain again; the last cause: "
+                        + failures.lastCause);
+    }
+
+    void clear() {
+        byJob.clear();
+    }
+}

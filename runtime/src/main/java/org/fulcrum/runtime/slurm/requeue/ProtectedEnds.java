@@ -1,0 +1,150 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.JobCheckpoints;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.lifecycle.RunningJob;
+import org.fulcrum.runtime.lifecycle.StepResult;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the real end of a protected job from a requeue, which ends the job's processes in the same way. The controller
+ * changes its record of a job before it sends a signal, so its answer decides. Thread-safe.
+ */
+record ProtectedEnds(SlurmContext context) {
+
+    /** Why a job that Slurm is ending gets no further checkpoint. */
+    static final String REQUEUED = "Slurm has requeued it";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProtectedEnds.class);
+
+    /**
+     * Returns whether Slurm has taken away the allocation in which a job has run on a node, and will start the job
+     * again.
+     */
+    static boolean isRequeued(SlurmJob slurmJob, String jobId, String node) {
+        return !slurmJob.isOver()
+                && Ticket.of(slurmJob)
+                        .filter(ticket -> !ticket.isOpen())
+                        .map(ticket -> !ticket.job().equals(jobId) || slurmJob.restarts() > ticket.restarts())
+                        .orElse(!slurmJob.isOn(node));
+    }
+
+    /**
+     * Slurm cannot reach the processes of a handover, so their end is real. The handover may finish during the
+     * question.
+     */
+    private boolean isRequeued(Job job) throws IOException {
+        return !isRequeuedByHandover(job)
+                && context.slurm()
+                        .job(job.slurmId())
+                        .filter(found -> isRequeued(found, job.id(), context.self()))
+                        .isPresent()
+                && !isRequeuedByHandover(job);
+    }
+
+    private boolean isRequeuedByHandover(Job job) {
+        return Requeue.in(context.controller().status(job.id()))
+                .filter(Requeue::mayHaveRequeued)
+                .isPresent();
+    }
+
+    private JobCheckpoints checkpoints() {
+        return context.moves().checkpoints();
+    }
+
+    private void abort(Job job) {
+        LOG.info(
+                LogEvent.SLURM_HANDOVER,
+                "Slurm has requeued the protected job {}, ending its copy on this node",
+                job.label());
+        checkpoints().abort(job);
+    }
+
+    private boolean is(Job job, RunningJob.Mark mark) {
+        return context.controller()
+                .status(job.id())
+                .runningAs(job)
+                .filter(running -> running.is(mark))
+                .isPresent();
+    }
+
+    /**
+     * Returns whether a job may have got the SIGTERM of a requeue. Asks the controller only for a job of an earlier
+     * daemon, once.
+     */
+    boolean mayBeSignalled(Job job) throws IOException {
+        if (is(job, RunningJob.Mark.INHERITED) && isRequeued(job)) {
+            return true;
+        }
+        context.controller().observe(job, running -> running.with(RunningJob.Mark.INHERITED, false));
+        return is(job, RunningJob.Mark.SIGNALLED);
+    }
+
+    /**
+     * Follows the SIGTERM of a proxy. Returns true if the job will restart from its checkpoint, and so must not get the
+     * signal.
+     */
+    boolean abortBeforeSignal(Job job) throws IOException {
+        if (!isRequeued(job)) {
+            return false;
+        }
+        if (checkpoints().statusOf(job).filter(JobCheckpoints.Status::isUsable).isPresent()) {
+            abort(job);
+            return true;
+        }
+        context.controller().observe(job, running -> running.with(RunningJob.Mark.SIGNALLED, true));
+        checkpoints().withdraw(job, REQUEUED);
+        return false;
+    }
+
+    /**
+     * Ends a copy that has outlived its allocation, as after the death of slurmd. Returns false if the job still has
+     * that allocation.
+     */
+    boolean abortIfRequeued(Job job) throws IOException {
+        boolean isRequeued = isRequeued(job);
+        if (isRequeued) {
+            abort(job);
+        }
+        return isRequeued;
+    }
+
+    /** Decides about a job whose first process has exited, and then records its end. */
+    StepResult decide(JobStatus status) {
+        Job job = status.runningJob();
+        try {
+            if (isUndecided(job) && (is(job, RunningJob.Mark.SIGNALLED) || !abortIfRequeued(job))) {
+                checkpoints().withdraw(job, "it has ended");
+            }
+        } catch (IllegalStateException e) {
+            LOG.debug("job {} has lost its guard", job.id(), e);
+            return new StepResult.Failed(Failures.describe(e), true);
+        } catch (IOException e) {
+            if (status.lastAttempt(JobOperation.END_CHECK).isEmpty()) {
+                LOG.warn(
+                        LogEvent.SLURM_FAILED,
+                        "the end of job {} waits for Slurm's controller: {}",
+                        job.label(),
+                        e.getMessage());
+            }
+            return new StepResult.Failed(Failures.describe(e), true);
+        }
+        context.jobs().recordEnd(job);
+        return StepResult.FINAL;
+    }
+
+    private boolean isUndecided(Job job) {
+        return job.isProtected()
+                && checkpoints().statusOf(job).isPresent()
+                && context.jobs().fateOf(job) == JobProcesses.Fate.RUNS_HERE
+                && context.moves().waitStatus(job).isEmpty();
+    }
+}

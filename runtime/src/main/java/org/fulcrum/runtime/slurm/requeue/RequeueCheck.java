@@ -1,0 +1,329 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.unit.ByteSize;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.slurm.PowerSaving;
+import org.fulcrum.runtime.slurm.SiteReservations;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.slurm.SlurmPartition;
+import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+
+/**
+ * Checks whether a running job can leave its allocation, and in which way. Asks the controller.
+ *
+ * @param node the job's node
+ * @param directObstacle why the job must not stay on its node after the requeue, even for seconds
+ * @param idleLimit time after which Slurm switches this node off if it has no allocation
+ * @param startsSteps whether the job uses the srun of the site, which fails while the job has no allocation
+ */
+record RequeueCheck(
+        Job job,
+        SlurmJob slurmJob,
+        SlurmAllocation proxy,
+        SlurmNode node,
+        boolean partitionStartsJobs,
+        Optional<String> directObstacle,
+        List<Reason> warnings,
+        Optional<Duration> idleLimit,
+        boolean startsSteps) {
+    private static final String ADVICE = "; next time, submit it with FULCRUM_NETWORK=on";
+    private static final String AS_GUESTS = "; its processes can still move as guests";
+
+    /** With {@code enable_stepmgr}, this variable names the node that manages the steps of a job. */
+    private static final String STEP_MANAGER = "SLURM_STEPMGR";
+
+    /** Assumed max difference between the clocks of the controller and of this node. */
+    private static final long CLOCK_SKEW_SECONDS = 1;
+
+    static OperatorException refusal(Job job, String cause) {
+        return new OperatorException(Obstacle.SLURM.code(), "Slurm job " + job.slurmId() + " " + cause);
+    }
+
+    /** Does the checks that need no controller. */
+    static SlurmAllocation localChecks(SlurmContext context, Job job) throws OperatorException {
+        SlurmAllocation proxy = context.local()
+                .allocationOf(job)
+                .orElseThrow(() -> refusal(
+                        job,
+                        "has no batch script with Fulcrum's proxy on this node; see docs/administrators/slurm.md"
+                                + AS_GUESTS));
+        if (proxy.isSuspended()) {
+            throw refusal(job, "is suspended");
+        }
+        if (proxy.hasRunningStep(job)) {
+            throw refusal(job, "has a running srun" + (job.isPart() ? "" : ADVICE) + AS_GUESTS);
+        }
+        Optional<Integer> stray = proxy.strayProcess(() -> context.jobs().members(job));
+        if (stray.isPresent()) {
+            throw refusal(job, "has process " + stray.get() + ", which is no part of job " + job.id() + AS_GUESTS);
+        }
+        return proxy;
+    }
+
+    /**
+     * Does all checks, and throws the first obstacle. {@code maxAge} applies to the answers about the whole cluster.
+     */
+    static RequeueCheck of(SlurmContext context, Job job, Duration maxAge) throws OperatorException, IOException {
+        SlurmJob slurmJob = context.slurm()
+                .job(job.slurmId())
+                .filter(found -> found.owner().uid() == job.uid())
+                .orElseThrow(() -> refusal(job, "is unknown to the controller"));
+        if (Ticket.of(slurmJob).filter(Ticket::isOpen).isPresent()) {
+            throw new OperatorException(
+                    "not-now", "the last handover of job " + job.id() + " has not ended; try again");
+        }
+        Optional<String> obstacle =
+                obstacle(slurmJob, job.parts().size(), context.clock().epochMillis());
+        if (obstacle.isPresent()) {
+            throw refusal(job, obstacle.get() + AS_GUESTS);
+        }
+        SlurmAllocation proxy = localChecks(context, job);
+        SlurmSettings settings = context.cluster().settings().get(maxAge);
+        Optional<String> setting = settingsObstacle(proxy, job.position() == 0, settings);
+        if (setting.isPresent()) {
+            throw refusal(job, setting.get());
+        }
+        long lastStepSeconds = job.isPart() ? 0 : proxy.lastStepSeconds();
+        if (slurmJob.isPreempted() && lastStepSeconds >= slurmJob.times().preemptSeconds() - CLOCK_SKEW_SECONDS) {
+            throw refusal(job, "must start again, because the preemption may have killed its srun" + ADVICE);
+        }
+        String script = job.isPart() ? "" : context.local().script(settings, job.slurmId());
+        boolean startsSteps = lastStepSeconds != 0
+                || HandoverWarnings.containsSrun(script)
+                || Ticket.of(slurmJob)
+                        .filter(ticket -> ticket.flags().contains(Ticket.Flag.STEPS))
+                        .isPresent();
+        if (startsSteps && !proxy.variable(STEP_MANAGER).isEmpty() && !script.contains(STEP_MANAGER)) {
+            throw refusal(
+                    job,
+                    "uses srun, which would still ask this node after the move; let the script unset " + STEP_MANAGER);
+        }
+        SlurmNode node = context.slurm()
+                .node(context.self())
+                .orElseThrow(() -> refusal(job, "runs on a node that Slurm does not know"));
+        List<SlurmPartition> partitions = context.cluster().partitions().get(maxAge);
+        List<Reason> warnings = Stream.of(
+                        settings.handoverRisks().stream()
+                                .map(SlurmSettings.Problem::describe)
+                                .toList(),
+                        HandoverWarnings.ofScript(script),
+                        proxy.bindingWarnings())
+                .flatMap(List::stream)
+                .map(Obstacle.SLURM::warning)
+                .toList();
+        return new RequeueCheck(
+                job,
+                slurmJob,
+                proxy,
+                node,
+                partitions.stream()
+                        .filter(partition ->
+                                partition.name().equals(slurmJob.demands().partition()))
+                        .allMatch(SlurmPartition::startsJobs),
+                settings.epilogObstacles(context.self()).stream()
+                        .findFirst()
+                        .map(SlurmSettings.Problem::describe)
+                        .or(() -> shutdownObstacle(node)),
+                warnings,
+                PowerSaving.idleLimit(context.slurm(), settings, node, partitions),
+                startsSteps);
+    }
+
+    private static Optional<String> settingsObstacle(SlurmAllocation proxy, boolean hasOutput, SlurmSettings settings) {
+        return settings.trackingObstacle()
+                .map(problem -> "cannot change its node: " + problem.describe())
+                .or(() -> Optional.of(
+                                "would lose its output in a requeue; set JobFileAppend=1, and submit without --open-mode=truncate")
+                        .filter(_ -> hasOutput && !keepsOutput(proxy, settings)));
+    }
+
+    /**
+     * Returns what will keep a job that has just started from hibernating later. {@code parts} is 0 without a job
+     * network.
+     */
+    static Optional<String> obstacleAtStart(
+            SlurmContext context, SlurmJob job, SlurmAllocation proxy, int parts, SlurmSettings settings) {
+        return obstacle(job, parts, context.clock().epochMillis())
+                .or(() -> settingsObstacle(proxy, true, settings))
+                .or(() -> Optional.of("cannot hibernate while its srun runs" + ADVICE)
+                        .filter(_ -> parts == 0
+                                && HandoverWarnings.containsSrun(context.local().script(settings, job.id()))));
+    }
+
+    /** After the requeue, Slurm takes the node for idle while the processes are still there. */
+    static Optional<String> shutdownObstacle(SlurmNode node) {
+        String cause = " " + node.name() + " at the requeue, before the processes have left; use `fulcrum drain "
+                + node.name() + " --jobs --hibernate`, or ";
+        if (node.awaitsReboot()) {
+            return Optional.of("Slurm would reboot" + cause + "run `scontrol cancel_reboot " + node.name() + "`");
+        }
+        return node.awaitsPowerDown()
+                ? Optional.of("Slurm would power down" + cause + "run `scontrol update NodeName=" + node.name()
+                        + " State=RESUME`")
+                : Optional.empty();
+    }
+
+    /** Returns whether the job must go through storage, because a requeue removes its private directories. */
+    boolean hasPrivateDirectories() {
+        return proxy.hasPrivateDirectories();
+    }
+
+    /**
+     * Returns whether the job must go through storage. The parts of a job cannot stay on their nodes during a requeue.
+     * A job that starts steps must not run without an allocation.
+     */
+    boolean needsStorage() {
+        return hasPrivateDirectories() || job.hasPeers() || startsSteps;
+    }
+
+    /** Throws why the job cannot get an allocation on a certain other node, whichever it is. */
+    void requireMovable(boolean canStore) throws OperatorException {
+        if (needsStorage() && !canStore) {
+            throw refusal(
+                    job,
+                    (job.hasPeers()
+                                    ? "has several nodes"
+                                    : startsSteps
+                                            ? "uses srun, which fails during a live migration"
+                                            : "has private directories, which a requeue removes")
+                            + "; it can move if all nodes have a checkpoint.directory");
+        }
+        if (directObstacle.isPresent() && (!needsStorage() || node.awaitsShutdown())) {
+            throw refusal(job, "cannot change its node: " + directObstacle.get());
+        }
+        if (slurmJob.isPreempted()) { // it would get only the rest of its grace time
+            throw refusal(job, "is being preempted, so it can only hibernate");
+        }
+        if (slurmJob.showsAdminHold()) {
+            throw refusal(job, "would not start again, because an administrator holds it");
+        }
+        if (!partitionStartsJobs) {
+            throw refusal(
+                    job,
+                    "would not start again, because the partition "
+                            + slurmJob.demands().partition() + " is closed");
+        }
+    }
+
+    /** Returns a blocker if Slurm's power saving could switch this node off during a move of the expected duration. */
+    Optional<Reason> powerSavingBlocker(double moveMillis) {
+        Duration needed = PowerSaving.HANDOVER_TIME.plusMillis(Math.round(2 * moveMillis));
+        return idleLimit
+                .filter(limit -> limit.compareTo(needed) <= 0)
+                .map(limit -> Obstacle.SLURM.blocker("Slurm powers this node down " + limit.toSeconds()
+                        + " s after the requeue, and the handover can take " + needed.toSeconds()
+                        + " s; raise SuspendTime, or add the node to SuspendExcNodes"));
+    }
+
+    static Optional<String> obstacle(SlurmJob job, int parts, long nowMillis) {
+        if (!job.isBatch()) {
+            return Optional.of("is interactive, and Slurm requeues only batch jobs");
+        }
+        if (job.demands().isHeterogeneous()) {
+            return Optional.of("is heterogeneous");
+        }
+        if (job.demands().nodeCount() > Math.max(1, parts)) {
+            return Optional.of("has several nodes, but no job network" + ADVICE);
+        }
+        if (job.demands().hasDevices()) {
+            return Optional.of("has generic resources, such as GPUs");
+        }
+        if (!job.reservation().isEmpty()) {
+            return Optional.of("runs in the reservation " + job.reservation());
+        }
+        if (!job.isRunning()) {
+            return Optional.of("is " + job.state().toLowerCase(Locale.ROOT));
+        }
+        boolean isLate = job.times().endSeconds() != 0 && job.times().endSeconds() * 1000 <= nowMillis;
+        return isLate ? Optional.of("has reached its time limit") : Optional.empty();
+    }
+
+    /** Returns whether Slurm appends to a job's output after a requeue. */
+    static boolean keepsOutput(SlurmAllocation proxy, SlurmSettings settings) {
+        String mode = proxy.variable("SLURM_OPEN_MODE");
+        return mode.isEmpty() ? settings.appendsOutput() : mode.startsWith("a");
+    }
+
+    /**
+     * Returns the other nodes on which Slurm could start the job now, by their names in Slurm.
+     *
+     * @param goesFirst whether the job may take room that Slurm keeps for a job that waits
+     */
+    Set<String> nodesWithRoom(SlurmContext context, List<SlurmNode> nodes, boolean goesFirst) throws IOException {
+        Set<String> excluded = context.slurm().names(slurmJob.demands().excludedNodes());
+        // For a job with one node, Slurm itself checks the reserved cores.
+        SiteReservations reserved =
+                job.hasPeers() ? SiteReservations.read(context.slurm()) : new SiteReservations(List.of());
+        long nowSeconds = context.clock().epochMillis() / 1000;
+        return nodes.stream()
+                .filter(to -> !to.name().equals(node.name())
+                        && !slurmJob.isOn(to.name())
+                        && !excluded.contains(to.name())
+                        && reserved.conflict(
+                                        to.name(), nowSeconds, slurmJob.times().endSeconds())
+                                .isEmpty()
+                        && to.fits(slurmJob.demands().perNode(), node)
+                        && (goesFirst || !to.isPlanned()))
+                .map(SlurmNode::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the refusal for a job without room. {@code where} is such as {@code n2} or {@code another node}. */
+    OperatorException noRoom(String where) {
+        SlurmJob.Demands demands = slurmJob.demands().perNode();
+        return refusal(
+                job,
+                "needs "
+                        + (demands.isExclusive()
+                                ? "a whole node"
+                                : demands.processors() + (demands.processors() == 1 ? " CPU" : " CPUs"))
+                        + " and " + ByteSize.of(demands.memoryBytes()) + " in partition " + demands.partition()
+                        + ", and Slurm has no such room on " + where
+                        + (job.hasPeers() ? ", outside of reservations" : ""));
+    }
+
+    /** Returns the nodes of the next allocation, if {@code target} replaces {@code leaving}. */
+    String nodesWith(String leaving, String target) {
+        return !job.hasPeers() || target.equals(Job.STORAGE)
+                ? target
+                : slurmJob.nodes().stream()
+                        .map(name -> name.equals(SlurmController.slurmName(leaving))
+                                ? SlurmController.slurmName(target)
+                                : name)
+                        .collect(Collectors.joining(","));
+    }
+
+    RequeueRecord firstRecord(String target, Ticket ticket, boolean hasPlaceholder, long nowMillis) {
+        return new RequeueRecord(
+                job,
+                RequeueRecord.Stage.PREPARING,
+                target,
+                target,
+                slurmJob.demands().isExclusive()
+                        ? 0
+                        : Math.ceilDiv(slurmJob.demands().processors(), node.threadsPerCore()),
+                slurmJob.restarts(),
+                slurmJob.times().endSeconds() * 1000,
+                slurmJob.isRequeueable(),
+                "",
+                ticket.addTo(""),
+                slurmJob.demands().partition(),
+                hasPlaceholder,
+                0);
+    }
+}

@@ -1,0 +1,124 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.slurm.SlurmException;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+
+/** The first steps of a {@link Requeue}, while the job still has its allocation. */
+record RequeueStart(RequeueState state, AllocationSteps allocation) {
+    /**
+     * Slurm's limit must not end a job while it is being stored. So a job with less time left gets this time, and
+     * {@link TimeRenewals} adds more.
+     */
+    private static final long STORING_SECONDS = 600;
+
+    /**
+     * Reserves room, and takes the processes out of Slurm's reach. Then stores or requeues the job.
+     *
+     * @param afterReservation frees the room that a placeholder holds
+     */
+    void begin(SlurmJob slurmJob, SlurmAllocation proxy, Runnable afterReservation) {
+        try {
+            state.store(state.record());
+            if (state.record().isPinned() && !reserveFirstTarget(slurmJob, afterReservation)) {
+                return;
+            }
+            state.context().reached(SlurmFaultPoint.SLURM_RESERVED);
+            writeTicket(slurmJob);
+            proxy.detach(state.job());
+            state.context().reached(SlurmFaultPoint.SLURM_DETACHED);
+            if (proxy.hasRunningStep(state.job())) {
+                throw new IOException("the script has just started srun");
+            }
+            if (state.cancelledBy().isPresent()) {
+                state.setResult(state.cancelled());
+            } else if (state.ticket().state() == Ticket.State.MOVING) {
+                state.store(state.record().with(RequeueRecord.Stage.REQUEUING));
+                state.restartWait();
+                allocation.requeue(slurmJob);
+            } else {
+                storeAllParts(slurmJob);
+            }
+        } catch (OperatorException inDoubt) {
+            state.end().completeExceptionally(inDoubt);
+        } catch (IOException | RuntimeException | Error e) {
+            state.setResult(RequeueState.rolledBack(
+                    "the handover to " + state.record().target() + " has failed: " + Failures.describe(e)));
+            if (e instanceof SlurmException failed && failed.isRefusal()) {
+                state.noteRefusedRequeue();
+            }
+        }
+    }
+
+    /** The first part is the last one, so that its fate is the job's. If it stays, the holders resume the others. */
+    private void storeAllParts(SlurmJob slurmJob) throws IOException, OperatorException {
+        if (!state.job().hasPeers()) {
+            state.setResult(state.moveTo(Job.STORAGE));
+            return;
+        }
+        try {
+            state.setResult(state.context()
+                    .peers()
+                    .askAll(
+                            state.context().peers().nodesOf(slurmJob),
+                            new JobRequest.StoreParts(
+                                    state.job().slurmId(), state.options().cause())));
+        } catch (OperatorException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        if (state.result().succeeded()) {
+            MoveResult others = state.result();
+            others.warnings().forEach(state.warnings());
+            state.setResult(RequeueState.rolledBack("the handover was interrupted"));
+            state.setResult(state.moveTo(Job.STORAGE).plus(others.withWarnings(List.of())));
+        }
+    }
+
+    private boolean reserveFirstTarget(SlurmJob slurmJob, Runnable afterReservation) throws IOException {
+        try {
+            state.reservation().create(state.record(), slurmJob);
+            return true;
+        } catch (SlurmException failed) {
+            state.setResult(new MoveResult.Refused(List.of(Obstacle.SLURM.blocker(
+                    "Slurm cannot reserve room on " + state.record().target()
+                            + " for the job's remaining time; a job has just started there, or another reservation is in the way: "
+                            + failed.getMessage()))));
+            return false;
+        } finally {
+            afterReservation.run();
+        }
+    }
+
+    /** If the node dies after this, Slurm requeues the job, and the next proxy finds the ticket. */
+    private void writeTicket(SlurmJob slurmJob) throws IOException {
+        Ticket ticket = state.ticket();
+        long left = Ticket.secondsUntil(
+                slurmJob.times().endSeconds() * 1000, state.context().clock().epochMillis());
+        boolean needsTime =
+                ticket.state() != Ticket.State.MOVING && left != 0 && left < STORING_SECONDS && !slurmJob.isPreempted();
+        boolean isWritten = state.context()
+                .slurm()
+                .change(
+                        state.job().slurmId(),
+                        now -> now.isRunning()
+                                ? Stream.of(
+                                                TicketSettings.comment(now, ticket),
+                                                "Requeue=1",
+                                                "EndTime=now+" + STORING_SECONDS)
+                                        .limit(needsTime ? 3 : 2)
+                                        .toList()
+                                : List.of());
+        if (!isWritten) {
+            throw new IOException("the job no longer runs");
+        }
+    }
+}

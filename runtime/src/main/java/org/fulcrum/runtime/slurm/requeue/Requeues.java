@@ -1,0 +1,397 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.MoveTiming;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobWait;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.lifecycle.JobOperation;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
+import org.fulcrum.runtime.lifecycle.ports.StoredImages;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves jobs of Slurm together with their allocation, and stores them. Thread-safe. */
+public final class Requeues implements JobTransport {
+    private static final Logger LOG = LoggerFactory.getLogger(Requeues.class);
+    private static final JobMoves.Options AFTER_RESTART =
+            new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.OTHER);
+
+    /** A job keeps the room of its placeholder for this time, if it fails for a passing cause. */
+    private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Max time for which an order waits for the further parts of a job. A node tries to resume a part equally long. */
+    private static final Duration PARTS_TIMEOUT = Arrival.TIMEOUT;
+
+    private static final Duration PARTS_POLL = Duration.ofMillis(200);
+
+    private final SlurmContext context;
+    private final ClusterFacts cluster;
+    private final RoomQueue rooms;
+    private final FailedHandovers failures = new FailedHandovers();
+
+    /** Prepares the handovers of a node. */
+    public Requeues(JobPorts ports, SlurmPorts slurmPorts, StoredImages images) {
+        cluster = new ClusterFacts(ports.clock(), slurmPorts.slurm());
+        context = new SlurmContext(ports, slurmPorts, images, cluster);
+        rooms = new RoomQueue(context);
+    }
+
+    SlurmContext context() {
+        return context;
+    }
+
+    RoomQueue rooms() {
+        return rooms;
+    }
+
+    /** Returns what moves a job: a handover for a Slurm job, and the engine for all others. */
+    public JobTransport transportOf(Job job) {
+        return job.isOfSlurm() ? this : context.ports().engine();
+    }
+
+    /** Continues the handovers of the previous runtime. */
+    void start() {
+        try {
+            for (RequeueRecord record : context.slurmPorts().records().readAll()) {
+                context.controller()
+                        .submit(
+                                record.job().id(),
+                                JobOperation.HANDOVER,
+                                new Requeue(context, record, AFTER_RESTART, _ -> {}, Optional.empty()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot continue the handovers of Slurm jobs: " + e.getMessage(), e);
+        }
+    }
+
+    Optional<Requeue> of(String jobId) {
+        return Requeue.in(context.controller().status(jobId));
+    }
+
+    private static Duration maxAge(MoveCause cause) {
+        return cause == MoveCause.ORDER ? Duration.ZERO : ClusterFacts.SHARED_AGE;
+    }
+
+    private RequeueCheck check(Job job, Duration maxAge) throws OperatorException, IOException {
+        if (of(job.id()).isPresent()) {
+            throw moving(job);
+        }
+        return RequeueCheck.of(context, job, maxAge);
+    }
+
+    /** Does the checks for one destination, or for any other node. */
+    private RequeueCheck check(Job job, Optional<String> node, MoveCause cause) throws OperatorException, IOException {
+        RequeueCheck check = check(job, maxAge(cause));
+        boolean isToStorage = node.equals(Optional.of(Job.STORAGE));
+        if ((isToStorage || check.needsStorage())
+                && job.keeperPid() == 0
+                && !check.proxy().survivesStoring()) {
+            throw RequeueCheck.refusal(
+                    job, "has started with the proxy of release 0.2, so it cannot be stored before it has moved once");
+        }
+        if (isToStorage) {
+            if (check.node().awaitsShutdown()
+                    && context.areLeaving()
+                    && !context.jobs().running().stream().allMatch(Job::isOfSlurm)) {
+                throw new OperatorException(
+                        "not-now", "Slurm shuts the node down after its last job, so the other jobs must leave first");
+            }
+            return check;
+        }
+        check.requireMovable(context.canStore());
+        if (node.isPresent()
+                && !hasPlaceholderOn(job, node.get())
+                && !check.nodesWithRoom(context, cluster.nodes().get(maxAge(cause)), cause == MoveCause.DRAIN)
+                        .contains(SlurmController.slurmName(node.get()))) {
+            throw check.noRoom(node.get());
+        }
+        return check;
+    }
+
+    private boolean hasPlaceholderOn(Job job, String node) {
+        return rooms.nodeOf(job).equals(Optional.of(SlurmController.slurmName(node)));
+    }
+
+    private static Reason blocker(Exception obstacle) {
+        return Reason.blocker(
+                obstacle instanceof OperatorException known ? known.code() : Obstacle.SLURM.code(),
+                Failures.describe(obstacle));
+    }
+
+    @Override
+    public Predicate<String> possibleHomes(Job job) throws OperatorException {
+        if (rooms.nodeOf(job).isPresent()) {
+            return node -> hasPlaceholderOn(job, node);
+        }
+        try {
+            RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
+            Set<String> names =
+                    check.nodesWithRoom(context, cluster.nodes().get(ClusterFacts.SHARED_AGE), context.areLeaving());
+            if (names.isEmpty()) {
+                throw check.noRoom("another node now");
+            }
+            Set<String> best = failures.withoutLastTarget(job.id(), names);
+            return node -> best.contains(SlurmController.slurmName(node));
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    /** Consoles ask about all jobs without a node, again and again. These questions do not reach the controller. */
+    @Override
+    public Verdict explain(Job job, Optional<String> node, JobMoves.Options options) {
+        try {
+            if (node.isEmpty() && options.cause() != MoveCause.ORDER) {
+                SlurmAllocation unusedProxy = RequeueCheck.localChecks(context, job);
+                return context.moves().explain(job, node, options);
+            }
+            return examine(check(job, node, options.cause()), node, options);
+        } catch (OperatorException | IOException obstacle) {
+            return Verdict.of(List.of(blocker(obstacle)), 0, 0);
+        }
+    }
+
+    private Verdict examine(RequeueCheck check, Optional<String> node, JobMoves.Options options) {
+        boolean isDirect = !node.equals(Optional.of(Job.STORAGE)) && !check.needsStorage();
+        Verdict verdict = context.moves().explain(check.job(), isDirect ? node : Optional.of(Job.STORAGE), options);
+        List<Reason> reasons = new ArrayList<>(verdict.reasons());
+        reasons.addAll(check.warnings());
+        check.powerSavingBlocker(verdict.estimatedTotalMillis())
+                .filter(_ -> isDirect)
+                .ifPresent(reasons::add);
+        return Verdict.of(reasons, verdict.estimatedBytes(), verdict.estimatedPauseMillis())
+                .withTotalMillis(verdict.estimatedTotalMillis());
+    }
+
+    @Override
+    public MoveResult move(Job job, String node, JobMoves.Options options, Consumer<Reason> warnings)
+            throws OperatorException {
+        RequeueCheck check;
+        try {
+            if (!node.equals(Job.STORAGE) && options.cause() != MoveCause.ORDER) {
+                requireAnotherTry(job);
+            }
+            check = check(job, Optional.of(node), options.cause());
+        } catch (OperatorException | IOException obstacle) {
+            return new MoveResult.Refused(List.of(blocker(obstacle)));
+        }
+        Verdict verdict = examine(check, Optional.of(node), options);
+        if (!verdict.possible()) {
+            return refusal(verdict);
+        }
+        Optional<String> placeholder = rooms.idOf(job).filter(_ -> hasPlaceholderOn(job, node));
+        MoveResult result = job.position() != 0
+                ? context.peers()
+                        .askLeader(new JobRequest.HandOver(
+                                Job.wholeId(job.id()), node, placeholder.orElse(""), options.cause()))
+                : handOver(
+                        check,
+                        check.nodesWith(context.self(), node),
+                        placeholder.isPresent(),
+                        options,
+                        warnings,
+                        () -> rooms.remove(job));
+        if (result.succeeded()) {
+            check.warnings().forEach(warnings);
+            result.warnings().forEach(warnings);
+        }
+        return result instanceof MoveResult.Moved moved
+                        && job.hasPeers()
+                        && !moved.cost().to().equals(Job.STORAGE)
+                ? awaitFurtherParts(job, moved, warnings)
+                : result;
+    }
+
+    /** The handover ends with the first part, but the job pauses until the other parts have resumed too. */
+    private MoveResult awaitFurtherParts(Job job, MoveResult.Moved moved, Consumer<Reason> warnings) {
+        long startNanos = context.clock().nanos();
+        try {
+            int position = 0;
+            while (position < job.parts().size()) {
+                if (context.images().imageOf(job.idOfPart(position)).isEmpty()) {
+                    position++;
+                } else if (context.clock().nanos() - startNanos > PARTS_TIMEOUT.toNanos()) {
+                    warnings.accept(Obstacle.SLURM.warning("a part of the job is still stored after "
+                            + PARTS_TIMEOUT.toSeconds() + " s; see `fulcrum jobs`"));
+                    break;
+                } else {
+                    context.clock().sleep(PARTS_POLL);
+                }
+            }
+        } catch (OperatorException e) {
+            warnings.accept(Obstacle.SLURM.warning("cannot check that all parts have resumed: " + e.getMessage()));
+        }
+        double millis = (context.clock().nanos() - startNanos) / 1e6;
+        MoveCost cost = moved.cost();
+        return new MoveResult.Moved(new MoveCost(
+                        cost.from(),
+                        cost.to(),
+                        cost.bytes(),
+                        cost.totalMillis() + millis,
+                        cost.frozenMillis() + millis))
+                .withWarnings(moved.warnings());
+    }
+
+    /** Carries out the handover for the node of a further part, which has checked the target. */
+    MoveResult lead(Job first, String leavingNode, JobRequest.HandOver request) throws OperatorException {
+        RequeueCheck check;
+        try {
+            check = check(first, Duration.ZERO);
+        } catch (OperatorException | IOException obstacle) {
+            return new MoveResult.Refused(List.of(blocker(obstacle)));
+        }
+        JobMoves.Options options = new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause());
+        Set<Reason> warnings = new CopyOnWriteArraySet<>();
+        Verdict verdict = examine(check, Optional.of(Job.STORAGE), options);
+        return !verdict.possible()
+                ? refusal(verdict)
+                : handOver(
+                                check,
+                                check.nodesWith(leavingNode, request.to()),
+                                !request.placeholder().isEmpty(),
+                                options,
+                                warnings::add,
+                                () -> rooms.cancel(request.placeholder()))
+                        .withWarnings(List.copyOf(warnings));
+    }
+
+    private MoveResult handOver(
+            RequeueCheck check,
+            String target,
+            boolean hasPlaceholder,
+            JobMoves.Options options,
+            Consumer<Reason> warnings,
+            Runnable freeRoom)
+            throws OperatorException {
+        long now = context.clock().epochMillis();
+        RequeueRecord record = check.firstRecord(
+                target, ticket(check, target.equals(Job.STORAGE), options.cause(), now), hasPlaceholder, now);
+        Runnable afterReservation = () -> {
+            cluster.nodes().forget();
+            freeRoom.run();
+        };
+        Requeue requeue = new Requeue(
+                context,
+                record,
+                options,
+                warnings,
+                Optional.of(new Requeue.Beginning(check.slurmJob(), check.proxy(), afterReservation)));
+        return context.controller().submit(check.job().id(), JobOperation.HANDOVER, requeue)
+                ? await(requeue, target)
+                : new MoveResult.Refused(List.of(blocker(moving(check.job()))));
+    }
+
+    private static OperatorException moving(Job job) {
+        return new OperatorException("not-now", "job " + job.id() + " is moving already");
+    }
+
+    private static MoveResult refusal(Verdict verdict) {
+        return new MoveResult.Refused(verdict.reasons().stream()
+                .filter(reason -> reason.severity() == Reason.Severity.BLOCKER)
+                .toList());
+    }
+
+    private void requireAnotherTry(Job job) throws OperatorException {
+        Optional<String> exhausted = failures.obstacle(job.id());
+        if (exhausted.isPresent()) {
+            throw RequeueCheck.refusal(job, exhausted.get());
+        }
+    }
+
+    /** Only a drain goes first. A person who stores a job also decides when the job resumes. */
+    private Ticket ticket(RequeueCheck check, boolean isToStorage, MoveCause cause, long nowMillis) {
+        Ticket.State state = isToStorage && cause == MoveCause.ORDER
+                ? Ticket.State.HELD
+                : isToStorage || check.needsStorage() ? Ticket.State.STORED : Ticket.State.MOVING;
+        Ticket ticket = Ticket.issue(
+                check.slurmJob(),
+                check.job().id(),
+                state,
+                cause == MoveCause.DRAIN ? Set.of(Ticket.Flag.FIRST) : Set.of(),
+                nowMillis);
+        if (check.startsSteps()) {
+            ticket = ticket.with(Ticket.Flag.STEPS);
+        }
+        return cause == MoveCause.OVERDUE
+                ? ticket.withTime(
+                                ticket.leftSeconds(),
+                                context.totalTimeOf(check.proxy()).moreSeconds(ticket))
+                        .with(Ticket.Flag.ROUND)
+                : ticket;
+    }
+
+    private MoveResult await(Requeue requeue, String target) throws OperatorException {
+        try {
+            MoveResult result = requeue.end().join();
+            if (result instanceof MoveResult.RolledBack(Reason cause) && requeue.hasRequeued()) {
+                failures.add(requeue.job().id(), SlurmController.slurmName(target), cause.text());
+            }
+            return result;
+        } catch (CompletionException unfinished) {
+            throw (OperatorException) Objects.requireNonNull(unfinished.getCause());
+        }
+    }
+
+    @Override
+    public void seekRoom(Job job, MoveResult failure, boolean isTemporary) {
+        rooms.giveUp(job, isTemporary ? ROOM_TIMEOUT : Duration.ZERO);
+        if (failure instanceof MoveResult.Refused(List<Reason> reasons) && Obstacle.SLURM.causes(reasons.getFirst())) {
+            try {
+                requireAnotherTry(job);
+                RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
+                if (examine(check, Optional.empty(), AFTER_RESTART).possible()) {
+                    rooms.add(job, check.slurmJob());
+                }
+            } catch (OperatorException obstacle) {
+                LOG.debug("job {} gets no placeholder", job.id(), obstacle);
+            } catch (IOException e) {
+                LOG.warn(
+                        LogEvent.SLURM_FAILED,
+                        "job {} gets no placeholder, so the queue may take all room: {}",
+                        job.label(),
+                        e.getMessage());
+            }
+        }
+    }
+
+    @Override
+    public Optional<JobWait> waitOf(Job job) {
+        return of(job.id()).flatMap(Requeue::describeWait).or(() -> rooms.waitOf(job));
+    }
+
+    /** Each rollback costs two requeues. */
+    @Override
+    public boolean rollsBackCheaply() {
+        return false;
+    }
+
+    /** Lets a drain try the jobs again whose handovers have failed. */
+    void forgetFailures() {
+        failures.clear();
+    }
+}

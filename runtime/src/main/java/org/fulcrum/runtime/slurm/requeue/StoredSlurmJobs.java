@@ -1,0 +1,303 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.lifecycle.StepResult;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.LatestAnswer;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The stored jobs that wait in Slurm's queue. Any node can answer for them. Thread-safe. */
+public final class StoredSlurmJobs {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredSlurmJobs.class);
+
+    /** A listing waits this long for the controller. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(1_500);
+
+    /** The order to resume a job waits this long for Slurm. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long RESUME_NANOS = RequeueRules.RESUME_TIMEOUT.toNanos();
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /** The steps that the first node of the site takes for a stored job. */
+    enum Care {
+        NONE,
+        /** The job's old node has not finished the handover. */
+        QUEUE,
+        /** Slurm has requeued a protected job. */
+        REOPEN,
+        /** Somebody has cancelled the job in Slurm, or a job that has died has reached its time limit. */
+        END
+    }
+
+    private final SlurmContext context;
+    /** The Slurm jobs that have a ticket or several nodes, by their ids. */
+    private final LatestAnswer<Map<String, SlurmJob>> withTickets;
+
+    StoredSlurmJobs(SlurmContext context) {
+        this.context = context;
+        withTickets = new LatestAnswer<>(
+                context.ports().workers(),
+                "slurm queue",
+                () -> context.slurm().jobs("--states=all").stream()
+                        .filter(job ->
+                                Ticket.of(job).isPresent() || job.demands().nodeCount() > 1)
+                        .collect(Collectors.toMap(SlurmJob::id, job -> job, (first, _) -> first, LinkedHashMap::new)),
+                Duration.ofSeconds(2),
+                context.clock()::nanos);
+    }
+
+    /** Returns the jobs of Slurm that have a ticket. If the controller is slow, its last answer counts. */
+    private Optional<Map<String, SlurmJob>> known() {
+        return withTickets.get(ANSWER_TIMEOUT);
+    }
+
+    /**
+     * Returns whether a Slurm job with the id of a stored job is that job. A controller that has lost its state uses
+     * ids again.
+     */
+    static boolean isRecordOf(Job job, SlurmJob found) {
+        return found.owner().uid() == job.uid()
+                && Ticket.of(found)
+                        .map(ticket -> ticket.job().equals(Job.wholeId(job.id())))
+                        .orElse(found.restarts() > 0);
+    }
+
+    private static Optional<SlurmJob> find(Map<String, SlurmJob> all, Job job) {
+        return Optional.ofNullable(all.get(job.slurmId())).filter(found -> belongsTo(job, found));
+    }
+
+    private Optional<SlurmJob> ask(Job job) throws IOException {
+        return context.slurm().job(job.slurmId()).filter(found -> belongsTo(job, found));
+    }
+
+    /** The ticket may be gone as soon as the first part has resumed, while the further parts are still stored. */
+    private static boolean belongsTo(Job job, SlurmJob found) {
+        return Ticket.of(found)
+                .map(ticket -> ticket.job().equals(Job.wholeId(job.id())))
+                .orElse(job.position() > 0
+                        && found.demands().nodeCount() == job.parts().size()
+                        && (isRecordOf(job, found) || isFirstAllocationOf(job, found)));
+    }
+
+    /** A handover can fail before its requeue. Another job that has got the same id has started later. */
+    private static boolean isFirstAllocationOf(Job job, SlurmJob found) {
+        long startMillis = found.times().startSeconds() * 1000;
+        return found.owner().uid() == job.uid() && startMillis != 0 && startMillis <= job.startedMillis();
+    }
+
+    /** Returns a function that describes what a stored job waits for. Asks the controller at most once. */
+    public Function<Job, String> descriptions() {
+        Optional<Map<String, SlurmJob>> all = known();
+        boolean isCurrent = withTickets.isCurrent();
+        return job -> all.flatMap(found -> find(found, job))
+                .map(StoredSlurmJobs::describe)
+                .orElse(
+                        isCurrent && all.isPresent()
+                                ? "Slurm no longer has this job; " + Adoptions.advice(job)
+                                : "it waits for Slurm, whose controller does not answer");
+    }
+
+    private static String describe(SlurmJob job) {
+        if (job.isOver()) {
+            return "it has ended in Slurm as " + job.state()
+                    + (careFor(job) == Care.END ? "" : "; see `fulcrum resume`");
+        }
+        if (job.isAllocated()) {
+            return "Slurm has started it on " + job.nodeList();
+        }
+        if (job.showsAdminHold()) {
+            return "it " + adminHold(job);
+        }
+        return isHeld(job)
+                ? "it is held in Slurm; see `fulcrum resume`"
+                : "it waits in Slurm's queue: " + job.waitsFor();
+    }
+
+    private static String adminHold(SlurmJob job) {
+        return "is held in Slurm until an administrator runs `scontrol release " + job.handle() + "`";
+    }
+
+    private static boolean isHeld(SlurmJob job) {
+        return job.isPending() && job.isHeld();
+    }
+
+    /** Returns one line per job that is between two allocations and waits for Slurm, if a reader may see its user. */
+    public List<String> waits(IntPredicate isVisible) {
+        return known().orElse(Map.of()).values().stream()
+                .filter(job -> job.isPending() && isVisible.test(job.owner().uid()))
+                .filter(job -> Ticket.of(job)
+                        .filter(ticket -> ticket.isOpen() && ticket.state() != Ticket.State.HELD)
+                        .isPresent())
+                .map(job -> "job " + Job.SLURM_PREFIX + job.handle() + " has left its allocation, and waits for Slurm: "
+                        + job.waitsFor())
+                .toList();
+    }
+
+    /** A job that Slurm has merely forgotten stays stored. */
+    static Care careFor(SlurmJob job) {
+        Optional<Ticket.State> state = Ticket.of(job).map(Ticket::state);
+        boolean hasDied = state.equals(Optional.of(Ticket.State.PROTECTED));
+        if (job.state().equals("CANCELLED") || hasDied && job.state().matches("TIMEOUT|DEADLINE")) {
+            return Care.END;
+        }
+        if (!job.isPending() || !job.reservation().isEmpty()) {
+            return Care.NONE;
+        }
+        return hasDied && !isHeld(job)
+                ? Care.REOPEN
+                : state.equals(Optional.of(Ticket.State.STORED)) ? Care.QUEUE : Care.NONE;
+    }
+
+    /** Reports the stored jobs that need care to the controller. One node of the site calls this after each listing. */
+    public void observe(List<Job> stored) {
+        Map<String, SlurmJob> all = stored.isEmpty() ? Map.of() : known().orElse(Map.of());
+        Set<String> outdated = stored.stream()
+                .filter(job -> find(all, job)
+                        .map(StoredSlurmJobs::careFor)
+                        .filter(care -> care == Care.END || care != Care.NONE && job.position() == 0)
+                        .isPresent())
+                .map(Job::id)
+                .collect(Collectors.toSet());
+        context.controller().observe(facts -> facts.withOutdatedInSlurm(outdated));
+    }
+
+    StepResult tend(JobStatus status) {
+        try {
+            tend(status.image().flatMap(StoreEntry::label).orElseThrow().job());
+            return StepResult.DONE;
+        } catch (IOException | OperatorException e) {
+            LOG.debug("job {} stays as it is", status.id(), e);
+            return new StepResult.Failed(Failures.describe(e), true);
+        }
+    }
+
+    /** Asks again, because the list may be seconds old. */
+    private void tend(Job job) throws IOException, OperatorException {
+        Optional<SlurmJob> found = ask(job);
+        switch (found.map(StoredSlurmJobs::careFor).orElse(Care.NONE)) {
+            case END -> context.images().end(job.id(), SIGTERM);
+            case QUEUE ->
+                context.tickets()
+                        .queue(found.orElseThrow(), found.flatMap(Ticket::of).orElseThrow());
+            case REOPEN -> {
+                if (context.tickets().reopen(job.slurmId())) {
+                    tend(job);
+                }
+            }
+            case NONE -> {}
+        }
+    }
+
+    /** Cancels a job in Slurm that has ended in storage. */
+    public void cancel(Job job) {
+        try {
+            if (ask(job).isPresent()) {
+                context.slurm().cancel(job.slurmId());
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    LogEvent.SLURM_FAILED,
+                    "job {} has ended, but stays in Slurm's queue: {}",
+                    job.label(),
+                    e.getMessage());
+        }
+    }
+
+    /**
+     * Lets a job that is held wait in the queue, with its usual priority. Returns when it has resumed, or has not
+     * started within 30 s.
+     */
+    public MoveResult resume(Job job, long bytes, boolean acceptsChangedFiles) throws OperatorException {
+        long startNanos = context.clock().nanos();
+        try {
+            enqueue(job, acceptsChangedFiles);
+            while (true) {
+                context.clock().sleep(POLL);
+                SlurmJob present = present(job);
+                long passedNanos = context.clock().nanos() - startNanos;
+                if (Ticket.of(present).filter(Ticket::isOpen).isEmpty()
+                        && context.images().imageOf(job.id()).isEmpty()) {
+                    return new MoveResult.Moved(
+                            new MoveCost(Job.STORAGE, present.nodeList(), bytes, passedNanos / 1e6, passedNanos / 1e6));
+                }
+                if (isHeld(present)
+                        || present.isOver()
+                        || passedNanos > (present.isAllocated() ? RESUME_NANOS : START_NANOS)) {
+                    throw RequeueCheck.refusal(
+                            job,
+                            isHeld(present)
+                                    ? "is held, or has failed to resume; see `fulcrum events`"
+                                    : "has not resumed yet, and does so when Slurm starts it: " + present.waitsFor());
+                }
+            }
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    /**
+     * Also requeues a job that has failed in Slurm while it was stored. Slurm decides whether the user may lift a hold.
+     */
+    private void enqueue(Job job, boolean acceptsChangedFiles) throws IOException, OperatorException {
+        SlurmJob before = present(job);
+        if (!isRecordOf(job, before) || before.isOver() && Ticket.of(before).isEmpty()) {
+            throw forgotten(job);
+        }
+        if (before.isOver() && careFor(before) != Care.END) {
+            context.slurm().requeueEnded(before);
+        }
+        boolean unusedReopened = context.tickets().reopen(job.slurmId());
+        SlurmJob present = present(job);
+        Ticket ticket = Ticket.of(present).orElseThrow(() -> RequeueCheck.refusal(job, "has lost its AdminComment"));
+        boolean isInHandover = present.reservation().equals(BatchProxy.reservationOf(ticket.job()));
+        if (!present.isPending()
+                || !(ticket.state() == Ticket.State.HELD || present.isHeld() && !isInHandover || acceptsChangedFiles)) {
+            return;
+        }
+        Ticket ordered = (acceptsChangedFiles ? ticket.with(Ticket.Flag.FORCE) : ticket).without(Ticket.Flag.RESTART);
+        if (present.isHeld()) {
+            // The job may start as soon as it is released, so its settings come first.
+            context.tickets().queue(present, ordered.with(Ticket.State.HELD));
+            if (!context.slurm().releaseAsOwner(present)) {
+                context.tickets().queue(present, ticket.with(Ticket.State.HELD));
+                throw RequeueCheck.refusal(job, adminHold(present));
+            }
+        }
+        context.tickets().queueReleased(present, ordered);
+    }
+
+    private SlurmJob present(Job job) throws IOException, OperatorException {
+        return context.slurm()
+                .job(job.slurmId())
+                .filter(found -> found.owner().uid() == job.uid())
+                .orElseThrow(() -> forgotten(job));
+    }
+
+    private static OperatorException forgotten(Job job) {
+        return RequeueCheck.refusal(job, "is unknown to the controller; " + Adoptions.advice(job));
+    }
+}

@@ -1,0 +1,121 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.slurm.InnerSlurm;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes the directories and tickets that Slurm jobs leave behind on this node. Thread-safe, except for
+ * {@link #update}.
+ */
+final class Tenants {
+    private static final Logger LOG = LoggerFactory.getLogger(Tenants.class);
+
+    private static final long RETRY_MILLIS = 5_000;
+
+    /** Max time for which the Epilog of a job that has ended is awaited. */
+    private static final long EPILOG_MILLIS = 600_000;
+
+    private final SlurmContext context;
+    private final Map<Job, Tenant> tenants = new ConcurrentHashMap<>();
+
+    private static final class Tenant {
+        private final PrologDirectories directories;
+        private long dueMillis;
+        private long endedMillis;
+
+        Tenant(PrologDirectories directories) {
+            this.directories = directories;
+        }
+    }
+
+    Tenants(SlurmContext context) {
+        this.context = context;
+    }
+
+    /** Notes a job that is still frozen. It may end, and its Epilog may run, before the next update. */
+    void arrived(Job job) {
+        context.local().recordSteps(job.firstPid());
+        Map<String, String> directories = context.moves().scratchDirectories(job);
+        if (!directories.isEmpty()) {
+            tenants.putIfAbsent(job, new Tenant(PrologDirectories.of(directories)));
+        }
+    }
+
+    /** Notes a job that may end before the next update. */
+    void add(Job job) {
+        tenants.computeIfAbsent(
+                job, _ -> new Tenant(PrologDirectories.of(context.moves().scratchDirectories(job))));
+    }
+
+    /** Does what is due. */
+    void update() {
+        context.jobs().running().stream().filter(Job::isOfSlurm).forEach(this::add);
+        long now = context.clock().epochMillis();
+        tenants.entrySet().removeIf(entry -> {
+            try {
+                return isDone(entry.getKey(), entry.getValue(), now);
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("cannot check job {}", entry.getKey().id(), e);
+                entry.getValue().dueMillis = now + RETRY_MILLIS;
+                return false;
+            }
+        });
+    }
+
+    private boolean isDone(Job job, Tenant tenant, long now) throws IOException {
+        JobProcesses.Fate fate = context.jobs().fateOf(job);
+        if (fate == JobProcesses.Fate.RUNS_HERE) {
+            return false;
+        }
+        if (job.isPart() && tenant.endedMillis == 0) {
+            removeInnerSlurm(job);
+        }
+        if (fate != JobProcesses.Fate.HAS_ENDED || job.keeperPid() == 0) {
+            return true;
+        }
+        if (tenant.endedMillis == 0) {
+            tenant.endedMillis = now;
+            tenant.dueMillis = now;
+        }
+        return now - tenant.endedMillis > EPILOG_MILLIS || now >= tenant.dueMillis && checkEnded(job, tenant, now);
+    }
+
+    private void removeInnerSlurm(Job part) {
+        String scratch = part.keeperPid() == 0
+                ? InnerSlurm.SCRATCH
+                : context.moves().scratchDirectories(part).get(InnerSlurm.SCRATCH);
+        if (scratch != null) {
+            context.moves().removeTree(part, InnerSlurm.directoryOf(part, scratch));
+        }
+    }
+
+    /** Returns true when the job's allocation has ended, with its Epilog. */
+    private boolean checkEnded(Job job, Tenant tenant, long now) throws IOException {
+        Optional<SlurmJob> found = context.slurm().job(job.slurmId());
+        if (found.filter(present ->
+                        present.isOn(context.self()) || present.state().equals("COMPLETING"))
+                .isPresent()) {
+            tenant.dueMillis = now + (now - tenant.endedMillis) / 2;
+            return false;
+        }
+        if (found.filter(SlurmJob::isPending).isPresent()) {
+            context.tickets().remove(job.slurmId(), job.id());
+        }
+        if (context.local().runsEpilog()) {
+            tenant.dueMillis = now + RETRY_MILLIS;
+            return false;
+        }
+        tenant.directories.removable().forEach(path -> context.moves().removeTree(job, path));
+        PrologDirectories.emptyOnes(context.moves().scratchDirectories(job))
+                .forEach(path -> context.moves().removeTree(job, path));
+        return true;
+    }
+}

@@ -1,0 +1,32 @@
+package org.fulcrum.runtime.cli.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import java.util.List;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.jobmanager.JobDrainPlan;
+import org.fulcrum.runtime.jobmanager.survey.JobJson;
+import org.junit.jupiter.api.Test;
+
+class DrainPlanTableTest {
+    @Test
+    void planShowsAPartByNameAndAJobOfAnOlderNodeById() {
+        JobDrainPlan.Step part = new JobDrainPlan.Step(
+                "j-ap1", "j-a/n2", "", "ann", "sim", "n3", 1, List.of(Reason.note("best", "has room")), 1, false);
+        JsonObject plan = JobJson.GSON
+                .toJsonTree(new JobDrainPlan("n2", List.of(part, part), List.of(), List.of()))
+                .getAsJsonObject();
+        plan.add("departures", new JsonArray());
+        plan.add("staying", new JsonArray());
+        plan.getAsJsonArray("jobs").get(1).getAsJsonObject().remove("shownId");
+
+        List<String> lines = JobTables.plan(plan);
+
+        assertEquals(
+                List.of("j-a/n2", "j-ap1"),
+                lines.subList(1, 3).stream().map(line -> line.split(" ")[0]).toList());
+        assertEquals("job j-a/n2: note: has room", lines.get(3));
+    }
+}

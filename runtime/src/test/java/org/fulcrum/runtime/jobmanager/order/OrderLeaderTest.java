@@ -1,0 +1,248 @@
+package org.fulcrum.runtime.jobmanager.order;
+
+import static org.fulcrum.runtime.jobmanager.survey.PartSamples.row;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.fulcrum.runtime.api.JobOrder;
+import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.jobmanager.survey.JobJson;
+import org.fulcrum.runtime.jobmanager.survey.JobRow;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.security.RoleResolver;
+import org.fulcrum.runtime.slurm.node.AwayUsage;
+import org.fulcrum.runtime.wire.JobOrderCodec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+
+/** Tests the orders for a job with three parts, in a site without a storing node. */
+@Timeout(20)
+class OrderLeaderTest {
+    private static final JobRow FIRST = row(0, JobRow.RUNNING, "n1", 1);
+    private static final JobOrder.Signal KILL = new JobOrder.Signal(FIRST.key(), true, 9);
+    private static final JobOrder.Hibernate HIBERNATE = new JobOrder.Hibernate(FIRST.key(), true, false);
+
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<JobRow> further =
+            new ArrayList<>(List.of(row(1, JobRow.RUNNING, "n2", 1), row(2, JobRow.RUNNING, "n3", 1)));
+
+    private Caller caller = new Caller("ann", Role.OWNER, "n1", 1);
+    private List<String> cancellations = List.of();
+
+    /** The node n3 refuses to store a part. A part on n9 has just ended. */
+    private final JobAccess site = new JobAccess() {
+        @Override
+        public Caller caller() {
+            return caller;
+        }
+
+        @Override
+        public List<JobRow> allParts(String wholeId) {
+            return further;
+        }
+
+        @Override
+        public String cancelMove(JobKey job) throws OperatorException {
+            String answer = cancellations.get(List.of("n1", "n2", "n3").indexOf(job.home()));
+            if (!answer.matches("n[0-9]")) {
+                throw new OperatorException(answer, "refused");
+            }
+            return answer;
+        }
+
+        @Override
+        public JobRow knownJob(JobKey job) {
+            return job.equals(FIRST.key()) ? FIRST : further.getFirst();
+        }
+
+        @Override
+        public JobRow knownJob(String id) {
+            requests.add("find " + id);
+            return row(2, JobRow.ENDED, "n9", 1);
+        }
+
+        @Override
+        public List<JobRow> furtherParts(JobRow first) {
+            return further;
+        }
+
+        @Override
+        public String storingNode() throws OperatorException {
+            throw new OperatorException("no-node", "no node of this site can store jobs");
+        }
+
+        @Override
+        public JsonElement ask(String node, JobRequest request) throws OperatorException {
+            requests.add(request.getClass().getSimpleName() + " " + node);
+            if (node.equals("n9")) {
+                throw new OperatorException(Jobs.BUSY_CODE, "has just moved or ended");
+            }
+            if (request instanceof JobRequest.CancelHandover) {
+                throw new OperatorException("not-moving", "has no handover");
+            }
+            int size = node.equals("n2") ? 2 : 1;
+            return request instanceof JobRequest.Explain
+                    ? JobJson.GSON.toJsonTree(
+                            new Verdict(true, List.of(Reason.note("size", "has memory")), 100, 10 * size, 500 * size))
+                    : new JsonPrimitive(size);
+        }
+
+        @Override
+        public CompletableFuture<MoveResult> order(String node, JobRequest order) {
+            requests.add(order.getClass().getSimpleName() + " " + node);
+            return CompletableFuture.completedFuture(
+                    node.equals("n3")
+                            ? new MoveResult.Refused(List.of(Reason.blocker("job-socket", "has a socket")))
+                            : new MoveResult.Moved(new MoveCost(node, Job.STORAGE, 1, 1, 1)));
+        }
+    };
+
+    /** Each order passes through its wire format first. */
+    private <R> R lead(JobOrder<R> order) throws OperatorException {
+        assertEquals(order, JobOrderCodec.decode(JobOrderCodec.encode(order)));
+        return new OrderLeader(site, parts -> parts.send(site::order)).carryOut(order);
+    }
+
+    private static String codeOf(Executable order) {
+        return assertThrows(OperatorException.class, order).code();
+    }
+
+    @Test
+    void resumeChecksTheJobBeforeItNeedsAStoringNode() {
+        Executable resume = () -> lead(new JobOrder.Resume(FIRST.key(), true, "best", false, false));
+        assertEquals("not-stored", codeOf(resume));
+        further.set(0, row(1, JobRow.STORED, "", 2));
+        assertEquals("no-node", codeOf(resume));
+    }
+
+    @Test
+    void verdictHasTheLongestPauseAndTheLongestTotalTime() throws OperatorException {
+        Verdict verdict = lead(new JobOrder.Explain(FIRST.key(), true, "best", false, false));
+        assertEquals(300, verdict.estimatedBytes());
+        assertEquals(20, verdict.estimatedPauseMillis());
+        assertEquals(1000, verdict.estimatedTotalMillis());
+        assertEquals("part n2: has memory", verdict.reasons().get(1).text());
+    }
+
+    @Test
+    void signalNeedsNoSecondSearchAndReachesTheFirstPartFirst() throws OperatorException {
+        assertEquals(4, lead(KILL));
+        assertEquals("Kill n1", requests.getFirst());
+        assertEquals(
+                List.of("Kill n1", "Kill n2", "Kill n3"),
+                requests.stream().sorted().toList());
+    }
+
+    @Test
+    void signalToleratesAPartThatEndsWithTheFirstPart() throws OperatorException {
+        further.set(1, row(2, JobRow.RUNNING, "n9", 1));
+        assertEquals(3, lead(KILL));
+    }
+
+    @Test
+    void storedPartsResumeAtTheirHomesIfOnePartStays() throws OperatorException {
+        assertFalse(lead(HIBERNATE).succeeded());
+        assertEquals(List.of("Hibernate n1", "Hibernate n2", "Hibernate n3", "Resume n1", "Resume n2"), requests);
+    }
+
+    @Test
+    void partOnASilentNodeStopsAHibernationButNoSignal() {
+        further.set(1, row(2, JobRow.UNREACHABLE, "n5", 2));
+        assertEquals("unreachable", codeOf(() -> lead(HIBERNATE)));
+        assertEquals("unreachable", codeOf(() -> lead(KILL)));
+        assertEquals(List.of("Kill n1", "Kill n2"), requests);
+    }
+
+    /** Cancels the moves of all parts. A part's answer is its target, or else the code of its refusal. */
+    private String cancel(String... answers) throws OperatorException {
+        cancellations = List.of(answers);
+        return lead(new JobOrder.Cancel(FIRST.key(), true));
+    }
+
+    @Test
+    void cancelReachesAllPartsAndToleratesPartsWithoutAMove() throws OperatorException {
+        assertEquals("n5, n6", cancel("not-moving", "n5", "n6"));
+        assertEquals(
+                List.of("CancelHandover n1", "CancelHandover n2", "CancelHandover n3"),
+                requests.stream().sorted().toList());
+        assertEquals("n5", cancel(Jobs.BUSY_CODE, "n5", "not-moving"));
+        assertEquals("not-moving", codeOf(() -> cancel("not-moving", "not-moving", "not-moving")));
+    }
+
+    @Test
+    void cancelFailsIfTheMoveOfOnePartMayContinue() {
+        assertEquals("too-late", codeOf(() -> cancel("not-moving", "too-late", "not-moving")));
+        assertEquals(
+                "part n3: refused; only the moves of other parts are cancelled",
+                assertThrows(OperatorException.class, () -> cancel("n4", "n5", "too-late"))
+                        .getMessage());
+        further.set(1, row(2, JobRow.UNREACHABLE, "n5", 2));
+        assertEquals("unreachable", codeOf(() -> cancel("n4", "n5")));
+    }
+
+    @Test
+    void missingFirstPartStopsAHibernationButNoSignal() {
+        JobKey second = further.getFirst().key();
+
+        assertEquals("unreachable", codeOf(() -> lead(new JobOrder.Hibernate(second, true, false))));
+        assertEquals("unreachable", codeOf(() -> lead(new JobOrder.Signal(second, true, 9))));
+        assertEquals(List.of("Kill n2", "Kill n3"), requests);
+    }
+
+    @Test
+    void underSlurmOnlyTheFirstPartIsOrderedToHibernate() throws OperatorException {
+        JsonObject json = JobJson.GSON.toJsonTree(FIRST).getAsJsonObject();
+        json.add("slurm", JobJson.GSON.toJsonTree(new JobRow.Slurm("12", AwayUsage.NONE)));
+        JobRow first = JobJson.GSON.fromJson(json, JobRow.class);
+
+        assertEquals(List.of(first), FoundJob.withParts(first, site).partsToStore());
+    }
+
+    @Test
+    void anotherUserBeginsNoTransfer() {
+        caller = new Caller("bob", Role.OWNER, "n1", 2);
+
+        assertEquals("not-yours", codeOf(() -> lead(HIBERNATE)));
+        assertEquals(List.of(), requests);
+    }
+
+    @Test
+    void nodeOfAPartAcceptsTheRoleInACertificate() {
+        RoleResolver leader = new RoleResolver(Identity.node("a", "n1"), Map::of, _ -> Optional.empty());
+        RoleResolver other = new RoleResolver(Identity.node("a", "n2"), Map::of, _ -> Optional.empty());
+        Caller certified = new Caller("vera", Role.OPERATOR, "console", Caller.NO_UID);
+
+        assertEquals(
+                Role.OPERATOR,
+                other.remoteCaller(leader.self(), leader.forwarded(certified)).role());
+        assertEquals(caller, leader.forwarded(caller));
+    }
+
+    @Test
+    void damagedOrderIsABadRequest() {
+        for (String text : List.of("", "?", JobOrderCodec.encode(KILL).substring(0, 24))) {
+            assertEquals("bad-request", codeOf(() -> JobOrderCodec.decode(text)));
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package org.fulcrum.bench;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.fulcrum.bench.Alternation.Turn;
+import org.fulcrum.bench.chart.HeadlineCharts;
+import org.fulcrum.bench.chart.StoredRow;
+import org.fulcrum.lab.Checkout;
+import org.fulcrum.lab.Lab;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command {@code ./fulcrum bench [OPTIONS] [NAME…]}: runs the benches with these names, or all benches, and writes
+ * their results.
+ */
+public final class Bench {
+    private static final String LAB = "bench";
+    private static final int USAGE = 2;
+
+    /** Time for a comparison without names, with the build of the other commit. It leaves 30 s of 10 minutes. */
+    private static final Duration COMPARISON_TIME = Duration.ofSeconds(570);
+
+    private final Set<String> selected = new LinkedHashSet<>();
+    private final Path results = StoredRow.directoryIn(Checkout.own());
+    private final List<Measurement> measurements = new ArrayList<>();
+    private final List<Measurement> separateMeasurements = new ArrayList<>();
+    private final List<String> configs = new ArrayList<>();
+    private @Nullable String against;
+    private boolean quick;
+    private boolean json;
+
+    private Bench() {}
+
+    /** Exits with one of the statuses that {@code --help} lists. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // some locales would write decimal commas into JSON
+        Bench bench = new Bench();
+        for (Iterator<String> words = List.of(arguments).iterator(); words.hasNext(); ) {
+            bench.parse(words.next(), words);
+        }
+        System.exit(bench.against == null ? bench.run() : bench.compare(bench.against));
+    }
+
+    private static void exitWithUsage(String problem) {
+        System.err.print("bench: " + problem + "\n" + help());
+        System.exit(USAGE);
+    }
+
+    private void parse(String argument, Iterator<String> following) {
+        switch (argument) {
+            case "--against" -> {
+                if (!following.hasNext()) {
+                    exitWithUsage("--against needs a commit or a release number");
+                }
+                against = following.next();
+            }
+            case "--quick" -> quick = true;
+            case "--json" -> json = true;
+            case "--protect-all" -> configs.addAll(List.of("n1: stream.protection=all", "n2: stream.protection=all"));
+            case "--security-off" -> configs.addAll(List.of("n1: security=off", "n2: security=off"));
+            case "--only" -> {}
+            case "-h", "--help" -> {
+                System.out.print(help());
+                System.exit(0);
+            }
+            default -> {
+                if (Benches.named(Set.of(argument)).isEmpty()) {
+                    exitWithUsage("unknown option or name '" + argument + "'");
+                }
+                selected.add(argument);
+            }
+        }
+    }
+
+    private static String help() {
+        List<String> compared = Benches.named(Benches.COMPARED).stream()
+                .map(Benches.NamedBench::name)
+                .toList();
+        StringBuilder names = new StringBuilder();
+        Benches.ALL.forEach(n -> names.append("  %-13s %s%n".formatted(n.name(), n.description())));
+        return """
+            usage: ./fulcrum bench [--quick | --against REV] [--json] [--protect-all | --security-off] [[--only] NAME…]
+
+            Measures Fulcrum on this machine, in a separate lab of two nodes. Most values are compared with a baseline,
+            which is measured in the same run and between the same nodes. Prints a table and writes the results to
+            testing/bench/results. The benches from "calls-loaded" on have their own files there. The file "latest"
+            has the results of all other benches, and is written only if all of them have run. The charts in docs/figures
+                follow the files.
+
+              --only NAME   run only this bench; can be repeated, and the word --only can be omitted
+              --quick       use fewer repetitions, and do not write the results to files
+              --against REV build a commit or a release such as 0.2, and measure both builds alternately. Prints the ratio
+                            and the spread of each figure, and writes no files. Without names, takes at most 10
+                            minutes and runs: %s
+              --json        print JSON instead of the table
+              --protect-all, --security-off
+                            give the two nodes stream.protection=all or security=off; do not write the results to files
+
+            Names, in the order in which they run:
+            %s
+            Exit status: 0 all goals met, 1 a bench failed or a goal was not met, 2 invalid arguments.
+            With --against, goals do not count: 1 means that a bench failed, or that a figure is worse by more than
+            15 %% and by more than its spread.
+            """.formatted(String.join(" ", compared), names);
+    }
+
+    private int compare(String revision) throws IOException, InterruptedException {
+        Instant deadline = selected.isEmpty() ? Instant.now().plus(COMPARISON_TIME) : Instant.MAX;
+        if (quick) {
+            exitWithUsage("--quick and --against cannot be combined");
+        }
+        Optional<OtherBuild> other = OtherBuild.find(revision);
+        if (other.isEmpty()) {
+            System.err.println("bench: '" + revision + "' is neither a release nor a commit of this clone");
+            return USAGE;
+        }
+        Set<String> names = selected.isEmpty() ? Benches.COMPARED : selected;
+        System.err.println("bench: building " + other.get().describe() + ", unless it is in the cache");
+        try {
+            Path checkout = other.get().build(Collections.disjoint(names, Benches.WITH_CONSOLE) ? "runtime" : "app");
+            List<ComparedFigure> figures = new Comparison(checkout, Benches.named(names), configs).run(deadline);
+            ComparisonResults compared = new ComparisonResults(other.get(), figures, RunConditions.now());
+            System.out.println(json ? compared.json() : compared.table());
+            return compared.worse().isEmpty() ? 0 : 1;
+        } catch (IOException | ExecutionException failed) {
+            System.err.println("bench: "
+                    + Objects.requireNonNullElse(failed.getCause(), failed).getMessage());
+            return 1;
+        }
+    }
+
+    private boolean writesResults() {
+        return !quick && configs.isEmpty();
+    }
+
+    private int run() throws IOException, InterruptedException {
+        boolean complete = true;
+        List<Benches.NamedBench> benches = selected.isEmpty() ? Benches.ALL : Benches.named(selected);
+        try (Lab lab = Lab.up(LAB, 2, Map.of(), configs)) {
+            NodeBenches nodes = new NodeBenches(lab, quick ? Effort.QUICK : Effort.FULL, Turn.ALONE);
+            for (Benches.NamedBench named : benches) {
+                complete &= run(named, nodes);
+            }
+        }
+        if (complete && benches.containsAll(Benches.BASIC) && writesResults()) {
+            Results.write(results, "latest", measurements);
+        }
+
+        measurements.addAll(separateMeasurements);
+        RunConditions conditions = RunConditions.now();
+        System.out.println(json ? Results.json(measurements, conditions) : Results.table(measurements, conditions));
+        if (writesResults()) {
+            HeadlineCharts.write(Checkout.own());
+        }
+        return complete && measurements.stream().allMatch(Measurement::isGoalMet) ? 0 : 1;
+    }
+
+    private boolean run(Benches.NamedBench named, NodeBenches nodes) throws InterruptedException {
+        System.err.println("bench: " + named.name() + ", " + named.description());
+        try {
+            List<Measurement> rows = named.bench().run(nodes);
+            if (!Benches.WITH_OWN_FILES.contains(named)) {
+                measurements.addAll(rows);
+                return true;
+            }
+            separateMeasurements.addAll(rows);
+            if (writesResults()) {
+                Results.write(results, named.name(), rows);
+            }
+            return true;
+        } catch (IOException | AssertionError failed) {
+            System.err.println("bench: " + named.name() + " failed: " + failed.getMessage());
+            return false;
+        }
+    }
+}
