@@ -90,7 +90,7 @@ start() { # NODE-DIRECTORY NAME
 # The machine has no network. DIRECTORY must not be in /tmp, because the machine has its own.
 run() { # DIRECTORY
   serve_files "$1" $((2 * memory_mib))
-  qemu-system-x86_64 "${emulation[@]}" "${with_files[@]}" -nic none -serial "file:$1/console.log" \
+  qemu-system-x86_64 "${emulation[@]}" "${with_files[@]}" -smp 2 -nic none -serial "file:$1/console.log" \
     -append "$kernel_options fulcrum.start=$here/vm-node.sh fulcrum.node=$1" </dev/null
   kill "$server" 2>/dev/null || true
   cat "$1/output"

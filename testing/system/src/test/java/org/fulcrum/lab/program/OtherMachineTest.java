@@ -81,6 +81,7 @@ class OtherMachineTest {
 
     /** The machine's kernel is too old for write protection. It tracks the program at its home, and then as a guest. */
     @Test
+    @Timeout(value = 1200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void softDirtyBitsFindEveryWrite() throws IOException {
         LabNode node = LabNode.of(lab, "n1");
         Path pages = Files.copy(
@@ -99,7 +100,8 @@ class OtherMachineTest {
         exec 3>&-; wait; cat out
         """.formatted(pages);
         Path file = Files.writeString(lab.stateDirectory().resolve("pages.sh"), script);
-        Duration timeout = Duration.ofMinutes(4);
+        // On a slow host, each command in the emulated machine takes up to 1 min.
+        Duration timeout = Duration.ofMinutes(10);
         assertEquals(
                 "4\nall pages are right\n",
                 lab.exec("n2", timeout, "sh", file.toString(), "n1").requireSuccess());

@@ -31,6 +31,8 @@ class SlurmOnCgroupV2Test {
               setpriv --reuid=nobody --regid=nogroup --clear-groups sbatch -Q -w n1 --mem 100 -o out -e err \\
                 --wrap "echo begins; until [ -e go ]; do sleep 1; done; hostname"
               until [ -s out ]; do sleep 1; done
+              # A listing leaves out a node that the emulation has slowed down for some seconds.
+              timeout 300 sh -c "until fulcrum jobs | grep -q slurm/1; do sleep 1; done"
               fulcrum migrate --job slurm/1 n2 >&2
               cat /sys/fs/cgroup/system.slice/n2_slurmstepd.scope/job_1/memory.max
               scontrol update NodeName=n1 State=DRAIN Reason=full
@@ -38,7 +40,7 @@ class SlurmOnCgroupV2Test {
               scontrol update NodeName=n1 State=RESUME
               touch go
               while squeue -h | grep -q .; do sleep 1; done
-              cat out' 2>/tmp/errors || { cat /tmp/errors err; exit 1; }
+              cat out' 2>/tmp/errors || { cat /tmp/errors err; tail -n 30 /var/log/fulcrum-lab/lab/*/*.log; exit 1; }
             $lab down 2>/dev/null
             find /sys/fs/cgroup -name '*slurm*'
             """.formatted(System.getProperty("java.home"), repository);
