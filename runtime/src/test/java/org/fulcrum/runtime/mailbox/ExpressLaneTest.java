@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets two processes exchange messages over direct connections, which the runtimes of their nodes create. */
+@SecondTier
 @Timeout(120)
 class ExpressLaneTest {
     private static final Path LIBRARY = Path.of("..", "native-btl", "dicom");
@@ -138,7 +139,6 @@ class ExpressLaneTest {
      * A direct connection does not need the runtimes. A restarted runtime takes the slots back and creates new
      * connections.
      */
-    @SecondTier
     @Test
     void messagesArriveWhileRuntimesRestart() throws Exception {
         List<String> results = exchange(MESSAGE_PROGRAM, MESSAGES, this::restartRuntimes);
@@ -147,7 +147,6 @@ class ExpressLaneTest {
                 results::toString);
     }
 
-    @SecondTier
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void messagesArriveIfTheReceiverCannotTakeItsConnection() throws Exception {
@@ -168,7 +167,6 @@ class ExpressLaneTest {
         }
     }
 
-    @SecondTier
     @Test
     void noPutIsLostWithoutInterruption() throws Exception {
         assertEquals(List.of("0 lost", "0 lost"), exchange(PUT_PROGRAM, PUTS, () -> {}));
@@ -176,7 +174,6 @@ class ExpressLaneTest {
 
     /** Data that is lost with a connection is sent again over the next one. Each process checks all received data. */
     @Test
-    @SecondTier
     void putsContinueWhileRuntimesRestart() throws Exception {
         List<String> results = exchange(PUT_PROGRAM, PUTS, this::restartRuntimes);
         assertTrue(results.stream().allMatch(result -> result.endsWith(" lost")), results::toString);

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
@@ -30,6 +31,7 @@ import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.api.connection.ConsoleKey;
+import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.move.process.ProcessStatus;
@@ -132,6 +134,7 @@ class ConsoleRolesTest {
             case "explain" -> console.explain(process(words[1]), new Destination.Node("n2"));
             case "migrate" -> console.move(process(words[1]), new Destination.Home());
             case "class" -> console.changeTerms(process(words[1]), ProcessTerms.Change.NOT_AUTOMATIC);
+            case "signal" -> console.jobs().send(new JobOrder.Signal(new JobKey("j-none", "n2", 0), true, 0));
             case "plan" -> console.drainPlan("n2");
             case "dismiss" -> console.dismissLoss("n2");
             case "policy" -> console.changePolicy(Map.of("aggressiveness", "2"));
@@ -156,6 +159,7 @@ class ConsoleRolesTest {
             }
             Await.until("own arguments arrive", () -> command(console, "own").equals("job --of own"));
             assertEquals(commandOfOther, command(console, "other"));
+            assertEquals(role.includes(Role.OWNER) ? "unknown-job" : "not-root", send(console, "signal"));
             assertEquals(role.includes(Role.OPERATOR) ? "unknown-loss" : "not-root", send(console, "dismiss"));
             assertEquals(commandOfOther, storedCommand(console, "other"));
         }
@@ -211,6 +215,7 @@ class ConsoleRolesTest {
                 assertEquals("ok", send(console, line.split(" ")[0]), line);
             }
             assertEquals("unknown-process", send(console, "migrate-nothing"));
+            assertEquals("unknown-job", send(console, "signal"));
             assertEquals(RebootProgress.NONE, console.reboots().latest().get());
             List<String> many = IntStream.range(0, RebootOrder.MAX_NODES)
                     .mapToObj(number -> "compute-node-" + number)

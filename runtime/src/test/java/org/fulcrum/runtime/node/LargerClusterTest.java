@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.cluster.ControlPlane;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster with more members than a node sends full reports to. Members receive figures by gossip, and lists of
  * processes only on request.
  */
+@SecondTier
 class LargerClusterTest {
     private static final int MEMBERS = ControlPlane.FAN_OUT + 3;
 

@@ -171,7 +171,8 @@ class UpgradeTest {
         StepJob stored = new StepJob("n3", "");
         StepJob running = new StepJob("n1", "--protect 10h");
         StepJob crashing = new StepJob("n2", "--protect 10h");
-        List<StepJob> jobs = List.of(stored, running, crashing);
+        StepJob leftBehind = new StepJob("n1", "");
+        List<StepJob> jobs = List.of(stored, leftBehind, running, crashing);
         for (StepJob job : jobs) {
             job.step(1);
         }
@@ -182,7 +183,12 @@ class UpgradeTest {
         }
         stored.order("hibernate");
 
-        NODES.forEach(this::upgrade);
+        upgrade("n3");
+        leftBehind.order("hibernate"); // the old home cannot lead the order
+        upgrade("n1");
+        upgrade("n2");
+        leftBehind.order("resume");
+        leftBehind.assertRanOnce("1 2 3");
         stored.order("resume");
         stored.assertRanOnce("1 2 3");
         running.order("checkpoint");

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
@@ -34,6 +35,7 @@ import org.testfx.framework.junit5.Start;
 import org.testfx.util.WaitForAsyncUtils;
 
 /** Tests what cards show, and the tiles of a large cluster. */
+@SecondTier
 class CardsAndTilesWindowTest extends MapWindow {
     @Start
     void start(Stage stage) {

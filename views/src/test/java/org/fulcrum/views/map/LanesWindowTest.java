@@ -49,6 +49,7 @@ import org.testfx.framework.junit5.Start;
 import org.testfx.util.WaitForAsyncUtils;
 
 /** Tests the map of several sites with mouse and keyboard. */
+@SecondTier
 @Tag("window")
 @ExtendWith({Display.class, ApplicationExtension.class})
 class LanesWindowTest {
@@ -149,7 +150,6 @@ class LanesWindowTest {
         until(() -> commands.recorded.equals(List.of("detach b")));
     }
 
-    @SecondTier
     @Test
     void theButtonOfALaneOpensItsMenu(FxRobot robot) throws TimeoutException {
         robot.clickOn(LANE_B + " .lane-more");
@@ -157,7 +157,6 @@ class LanesWindowTest {
         assertFalse(robot.lookup(LANE_A + " .lane-more").query().isVisible(), "the local site cannot be detached");
     }
 
-    @SecondTier
     @Test
     void shiftF10OpensTheMenuOfALane(FxRobot robot) throws TimeoutException {
         show(clusterWith(Samples.site("b", false, 0, 0)));
@@ -173,7 +172,6 @@ class LanesWindowTest {
     }
 
     /** Creates the key event directly, because the keyboard of Xvfb has no menu key. */
-    @SecondTier
     @Test
     void theMenuKeyOpensTheMenuOfALane(FxRobot robot) throws TimeoutException {
         KeyEvent menuKey = new KeyEvent(KeyEvent.KEY_PRESSED, "", "", KeyCode.CONTEXT_MENU, false, false, false, false);
@@ -214,7 +212,6 @@ class LanesWindowTest {
         }
     }
 
-    @SecondTier
     @Test
     void tabMovesTheFocusFromChipsToTheNextLane(FxRobot robot) throws TimeoutException {
         focus(robot, "#card-n2");
@@ -224,7 +221,6 @@ class LanesWindowTest {
         until(() -> robot.lookup(LANE_B).query().isFocused());
     }
 
-    @SecondTier
     @Test
     void arrowKeysMoveTheFocusToTheNextLane(FxRobot robot) throws TimeoutException {
         focus(robot, "#chip-n4-9");

@@ -149,13 +149,11 @@ final class RoomQueue {
     void cancel(String slurmId) {
         lock.lock();
         try {
-            try {
-                if (!slurmId.isEmpty()) {
-                    context.slurm().cancel(slurmId);
-                }
-            } catch (IOException e) {
-                mayHaveStrays = true;
+            if (!slurmId.isEmpty()) {
+                context.slurm().cancel(slurmId);
             }
+        } catch (IOException e) {
+            mayHaveStrays = true;
         } finally {
             lock.unlock();
         }

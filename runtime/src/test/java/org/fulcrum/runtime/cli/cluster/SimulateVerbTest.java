@@ -24,6 +24,7 @@ import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.balance.Situation;
 import org.fulcrum.runtime.sim.Recorder;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -114,6 +115,7 @@ class SimulateVerbTest {
         assertTrue(simulate(2, "drain", "--runs", "3").contains("for 'random' only"));
     }
 
+    @SecondTier
     @Test
     void parametersApplyToRandomScenarios() throws IOException {
         Path manual = Files.writeString(directory.resolve("p"), "Automation MANUAL\r\n", StandardCharsets.UTF_16);

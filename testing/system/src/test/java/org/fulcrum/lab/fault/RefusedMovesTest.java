@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests invalid requests, and programs that cannot move. Each refusal names its cause, and the program continues. */
+@SecondTier
 @ExtendWith(SharedLab.class)
 @ToleratesLoad
 @Tag("lab")
@@ -117,7 +118,6 @@ class RefusedMovesTest {
      * The program only calls pause(2) in a loop, so it needs no 32-bit library. Some kernels cannot run 32-bit
      * programs. They refuse to start this one.
      */
-    @SecondTier
     @Test
     void moveOf32BitProgramIsRefused() throws IOException {
         lab.exec(

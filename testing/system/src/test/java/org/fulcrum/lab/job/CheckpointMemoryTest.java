@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts jobs from checkpoints that consist of increments. The program {@code pages} verifies each of its pages. */
+@SecondTier
 @ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
@@ -134,7 +135,6 @@ class CheckpointMemoryTest {
         }
     }
 
-    @SecondTier
     @Test
     void oldPageFilesDisappear() throws IOException {
         try (ScriptJob job = start(TENTHS)) {
@@ -153,7 +153,6 @@ class CheckpointMemoryTest {
     /**
      * The sizes lead to no rounds, to rounds, and to several processes. The last program changes most of its memory.
      */
-    @SecondTier
     @ParameterizedTest
     @ValueSource(strings = {"64 2000 4000", "400 2000 2000", "48 2000 4000 3", "320 2000 0"})
     void restartHasAllWrites(String arguments) throws IOException {
@@ -166,7 +165,6 @@ class CheckpointMemoryTest {
         }
     }
 
-    @SecondTier
     @Test
     void jobMovesAndHibernatesBetweenCheckpoints() throws IOException {
         try (ScriptJob job = startPages("64 2000 4000")) {
@@ -184,7 +182,6 @@ class CheckpointMemoryTest {
     }
 
     /** The workers have pages of their parent that lie in a page file. */
-    @SecondTier
     @Test
     void workersKeepTheMemoryThatTheyShareWithATrackedParent() throws IOException {
         String script = """
@@ -208,7 +205,6 @@ class CheckpointMemoryTest {
         }
     }
 
-    @SecondTier
     @Test
     void restartRunsTheProgramThatWasReplacedAfterAnEarlierCheckpoint() throws IOException {
         try (ScriptJob job = start("cp /bin/bash shell; ./shell -c 'touch ready; " + UNTIL_GO + "; echo $((6 * 7))'")) {

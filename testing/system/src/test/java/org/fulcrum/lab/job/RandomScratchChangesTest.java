@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Two jobs change one scratch directory at random, while one of them moves once or twice. The directory must have each
  * byte that it has without a move. If the jobs change different files, it must be equal.
  */
+@SecondTier
 @ToleratesLoad
 @ExtendWith(SharedLab.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

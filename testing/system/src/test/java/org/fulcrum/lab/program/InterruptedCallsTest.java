@@ -8,6 +8,7 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.SharedLab;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that waits and transfers end as usual although moves interrupt them. The calls are in continued.c. */
+@SecondTier
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.linux")

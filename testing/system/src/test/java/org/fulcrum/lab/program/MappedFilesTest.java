@@ -17,6 +17,7 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests mappings of files, such as libraries, that a program makes or keeps while it is away. */
+@SecondTier
 @ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
