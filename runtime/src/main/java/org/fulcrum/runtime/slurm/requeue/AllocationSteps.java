@@ -63,7 +63,7 @@ record AllocationSteps(RequeueState state) {
         }
         state.context().slurm().release(slurmJob);
         state.noteRelease();
-        state.turn().pass();
+        state.turn().release();
         state.context().reached(SlurmFaultPoint.SLURM_RELEASED);
     }
 

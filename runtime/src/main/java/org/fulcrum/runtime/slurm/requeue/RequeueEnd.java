@@ -49,8 +49,12 @@ record RequeueEnd(RequeueState state) {
         if (isLatest && !state.record().firstTarget().equals(Job.STORAGE)) {
             state.reservation().remove(living);
         }
-        // The node that resumes a stored job settles its ticket.
-        if (isLatest && living.isPresent() && state.fate() != JobProcesses.Fate.IS_STORED && !hasResumedHere()) {
+        // The node that resumes a stored job in a new allocation settles its ticket.
+        boolean isSettledByResume = hasResumedHere()
+                || state.fate() == JobProcesses.Fate.IS_STORED
+                        && living.filter(found -> found.restarts() > ticket.restarts())
+                                .isPresent();
+        if (isLatest && living.isPresent() && !isSettledByResume) {
             settle(ticket);
             state.context().peers().wakeFurtherParts(living.get());
         }

@@ -87,7 +87,11 @@ final class RequeueRules {
             return Step.WAIT;
         }
         return switch (record.stage()) {
-            case PREPARING -> facts.fate == JobProcesses.Fate.IS_STORED ? Step.PROCEED : Step.GIVE_BACK;
+            case PREPARING ->
+                switch (facts.fate) {
+                    case IS_STORED, HAS_LEFT -> Step.PROCEED; // a stored job may have resumed already
+                    case RUNS_HERE, HAS_ENDED -> Step.GIVE_BACK;
+                };
             case REQUEUING ->
                 switch (facts.fate) {
                     case HAS_LEFT -> Step.FINISH;

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.RunningJob;
 import org.fulcrum.runtime.lifecycle.ports.Evictions;
@@ -231,6 +232,10 @@ public final class SlurmJobs {
      * signal.
      */
     public boolean answerSignal(int pid, int uid) throws OperatorException {
+        if (jobsBeside(pid, uid)
+                .anyMatch(job -> context.controller().status(job.id()).has(JobOperation.FIRST_GUARD))) {
+            throw new OperatorException("not-now", "the job's first checkpoint would contain the signal");
+        }
         Optional<Job> job = jobsBeside(pid, uid).filter(Job::isProtected).findFirst();
         try {
             return job.isPresent() && ends.abortBeforeSignal(job.get());

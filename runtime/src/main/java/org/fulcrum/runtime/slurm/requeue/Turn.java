@@ -147,13 +147,20 @@ final class Turn {
                                 && Ticket.of(sibling).filter(Ticket::isOpen).isEmpty());
     }
 
-    /** Follows the order that lets the job start, before all others. */
-    void pass() throws IOException {
+    /**
+     * Follows the order that lets the job start. The other tasks stay delayed, because Slurm may be slow to start it.
+     */
+    void release() throws IOException {
         delayedNanos = OptionalLong.empty();
         if (mayHavePlaceholder) {
             context.slurm().cancel("--name=" + name(), "--user=" + Integer.toUnsignedString(job.uid()));
             mayHavePlaceholder = false;
         }
+    }
+
+    /** Follows the start of the job, or its return to the queue. */
+    void pass() throws IOException {
+        release();
         if (mayHaveDelays) {
             shortenDelays(context.slurm(), context.clock(), arrayId, delayedIds);
             mayHaveDelays = false;

@@ -245,4 +245,54 @@ class ScenariosTest {
             assertSurvives(cluster, job);
         }
     }
+
+    @Test
+    void preemptedJobKeepsItsTimeIfItResumesBeforeTheNextDaemonHasSeenItStored() {
+        for (int downMillis = 8_000; downMillis < 16_000; downMillis += 50) {
+            try (VirtualCluster cluster = new VirtualCluster(downMillis, 3, true)) {
+                UserJob job = start(cluster, 1, false);
+                long millis = downMillis;
+                onceAt(cluster, JobFaultPoint.JOB_STORED, machine -> machine.killDaemon(millis));
+                cluster.slurm.model.preempt(job.slurmId, 9);
+                cluster.time.run(30_000);
+                assertSurvives(cluster, job);
+            }
+        }
+    }
+
+    @Test
+    void protectedJobRestartsIfItDiesWhileItsHandoverIsInterrupted() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, true);
+            onceAt(cluster, SlurmFaultPoint.SLURM_DETACHED, machine -> {
+                machine.cutOff(60_000);
+                machine.killDaemon(40_000);
+            });
+            cluster.move(first(job), "n3");
+            assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void protectedJobRestartsIfItIsRequeuedRightAfterItsArrival() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, true);
+            onceAt(cluster, SlurmFaultPoint.SLURM_MOVED, machine -> machine.killDaemon(60_000));
+            cluster.move(first(job), "n3");
+            cluster.time.run(20_000);
+            cluster.slurm.type("scontrol", "requeue", job.slurmId);
+            assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void signalOfARequeueStaysOutOfTheFirstCheckpoint() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = cluster.submit(1, true, 1);
+            cluster.minTransferMillis = 3_000;
+            cluster.minHandlerMillis = 20_000;
+            onceAt(cluster, JobFaultPoint.JOB_FROZEN, _ -> cluster.slurm.type("scontrol", "requeue", job.slurmId));
+            assertSurvives(cluster, job);
+        }
+    }
 }

@@ -123,7 +123,8 @@ class FullSlurmTest extends SlurmSite {
                 CompletableFuture<Lab.CommandResult> move = holdAt("SLURM_REQUEUED", job);
                 run("pid=$(cat /tmp/slurmctld.pid); kill $pid; while kill -0 $pid; do sleep 0.1; done 2>/dev/null");
                 // When a later job has run, the scheduler has considered the other tasks.
-                run("sleep 16; slurmctld -L /tmp/slurmctld.log; sbatch --wait -w n3 -o /dev/null --wrap true");
+                run("sleep 16; slurmctld -L " + lab.stateDirectory()
+                        + "/n3/slurmctld.log; sbatch --wait -w n3 -o /dev/null --wrap true");
                 String starts = job.text("starts");
                 release();
                 assertEquals(job.id(), starts);
