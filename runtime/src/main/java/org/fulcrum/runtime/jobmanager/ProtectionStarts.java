@@ -148,7 +148,9 @@ public final class ProtectionStarts {
         MoveResult result;
         try {
             result = store(job, wanted, options, warnings);
-            if (!result.succeeded()) {
+            // A job in doubt may still become a stored job, which needs its ticket.
+            if (!result.succeeded()
+                    && ports.controller().status(job.id()).copy().isEmpty()) {
                 slurm.cancel(job);
             }
         } finally {

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -293,6 +294,19 @@ class ScenariosTest {
             cluster.minHandlerMillis = 20_000;
             onceAt(cluster, JobFaultPoint.JOB_FROZEN, _ -> cluster.slurm.type("scontrol", "requeue", job.slurmId));
             assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void cancellationEndsAJobWhoseFirstCheckpointWasInDoubt() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = cluster.submit(1, true, 1);
+            onceAt(cluster, JobFaultPoint.JOB_HANDED_OVER, machine -> machine.cutOff(30_000));
+            cluster.time.run(25_000);
+            cluster.slurm.type("scancel", job.slurmId);
+            cluster.time.run(60_000);
+
+            assertFalse(cluster.store.has(job.id));
         }
     }
 }

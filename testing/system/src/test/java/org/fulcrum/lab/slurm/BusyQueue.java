@@ -111,6 +111,10 @@ final class BusyQueue implements Closeable {
         }
     }
 
+    boolean isEmpty() {
+        return ask("squeue -h && echo empty").equals("empty");
+    }
+
     /** Returns how often a job has continued in a new allocation. */
     long handovers() {
         return Long.parseLong(ask("cat " + directory + "/*.err | grep -c 'the job has continued'"));
@@ -123,10 +127,7 @@ final class BusyQueue implements Closeable {
     void finishAndCheck(Set<String> cancelled) throws IOException {
         Files.writeString(directory.resolve("hurry"), "");
         Waits.until(
-                "the queue is empty",
-                END_TIMEOUT,
-                () -> ask("squeue -h && echo empty").equals("empty"),
-                () -> ask("squeue; fulcrum jobs | grep -v ended"));
+                "the queue is empty", END_TIMEOUT, this::isEmpty, () -> ask("squeue; fulcrum jobs | grep -v ended"));
         assertEquals(count, files(".out").size());
         for (Path output : files(".out")) {
             String id = output.getFileName().toString().replace(".out", "");

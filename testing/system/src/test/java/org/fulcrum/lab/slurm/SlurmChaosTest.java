@@ -48,9 +48,17 @@ class SlurmChaosTest extends SlurmSite {
     @Test
     @Timeout(value = 3600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void noJobIsLostOrComputesOutsideAnAllocation() throws IOException {
+        // On a slow machine, a queue may run out before all handovers.
+        for (long done = 0; done < HANDOVERS; ) {
+            done += runQueue(HANDOVERS - done);
+        }
+    }
+
+    /** Returns the number of handovers. */
+    private long runQueue(long wanted) throws IOException {
         Set<String> cancelled = new HashSet<>();
         try (BusyQueue queue = new BusyQueue(lab, 10 * Math.ceilDiv(HANDOVERS, 5))) {
-            while (queue.handovers() < HANDOVERS) {
+            while (queue.handovers() < wanted && !queue.isEmpty()) {
                 String node = "n" + (1 + random.nextInt(4));
                 // Other jobs depend on those with other names.
                 List<String> jobs = queue.ask(
@@ -84,6 +92,8 @@ class SlurmChaosTest extends SlurmSite {
                         () -> queue.ask("squeue; fulcrum jobs"));
             }
             queue.finishAndCheck(cancelled);
+            assertTrue(queue.handovers() > 0, "no job has moved");
+            return queue.handovers();
         }
     }
 
