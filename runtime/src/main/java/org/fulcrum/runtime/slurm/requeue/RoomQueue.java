@@ -67,7 +67,7 @@ final class RoomQueue {
                 return;
             }
             long now = context.clock().nanos();
-            excludedNanos.values().removeIf(since -> now - since > EXCLUSION_NANOS);
+            expireExclusions();
             Set<String> excluded = Stream.concat(
                             Stream.concat(Stream.of(context.self()), slurmJob.nodes().stream()),
                             excludedNanos.keySet().stream()
@@ -99,6 +99,17 @@ final class RoomQueue {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** A waiting placeholder would avoid its nodes for ever. So it is dropped, and the drain submits another one. */
+    private void expireExclusions() {
+        long now = context.clock().nanos();
+        excludedNanos.forEach((pair, since) -> {
+            if (now - since > EXCLUSION_NANOS) {
+                excludedNanos.remove(pair);
+                byJob.computeIfPresent(pair.jobId, (_, place) -> place.node.isEmpty() ? null : place);
+            }
+        });
     }
 
     /** Returns the wait of a job whose placeholder has not started. */
@@ -167,6 +178,7 @@ final class RoomQueue {
                 return;
             }
             mayHaveStrays = true;
+            expireExclusions();
             List<Job> running = context.jobs().running();
             byJob.keySet()
                     .retainAll(

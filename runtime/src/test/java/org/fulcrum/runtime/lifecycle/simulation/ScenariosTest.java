@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
@@ -307,6 +308,22 @@ class ScenariosTest {
             cluster.time.run(60_000);
 
             assertFalse(cluster.store.has(job.id));
+        }
+    }
+
+    @Test
+    void drainTriesTheOnlyOtherNodeAgainAfterAFailure() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 2, true)) {
+            UserJob job = start(cluster, 1, false);
+            job.usesSrun = true;
+            IntStream.range(0, 3).forEach(_ -> cluster.slurm.type("sbatch", "--wrap=exec sleep 10"));
+            cluster.time.run(2_000);
+            first(job).machine.setDrain(Optional.of(new JobDrainOrder(false, Optional.empty(), false)));
+            cluster.time.run(3_000);
+            cluster.store.silentUntil = cluster.time.millis() + 60_000;
+            IntStream.range(0, 2).forEach(_ -> cluster.slurm.type("sbatch", "--wrap=exec sleep 120"));
+
+            assertTrue(cluster.time.runUntil(400_000, () -> job.copies.size() == 2));
         }
     }
 }
