@@ -52,7 +52,8 @@ record RequeueEnd(RequeueState state) {
         // The node that resumes a stored job in a new allocation settles its ticket.
         boolean isSettledByResume = hasResumedHere()
                 || state.fate() == JobProcesses.Fate.IS_STORED
-                        && living.filter(found -> found.restarts() > ticket.restarts())
+                        && living.filter(found -> found.restarts() > ticket.restarts()
+                                        || !found.isOn(state.context().self()))
                                 .isPresent();
         if (isLatest && living.isPresent() && !isSettledByResume) {
             settle(ticket);

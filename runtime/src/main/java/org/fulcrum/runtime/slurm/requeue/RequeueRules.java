@@ -138,7 +138,9 @@ final class RequeueRules {
             return facts.answer instanceof Answer.End ? Step.FINISH : Step.WAIT;
         }
         if (job.isAllocated() && job.restarts() <= record.restarts()) {
-            return Step.REQUEUE;
+            // A target that has refused the running job may be resuming the stored one. A requeue would kill it.
+            boolean mayResume = !job.isOn(facts.self) && Arrival.isNewAllocation(job, record.firstTarget());
+            return mayResume ? Step.FINISH : Step.REQUEUE;
         }
         Optional<Ticket> ticket = Ticket.of(job);
         if (job.restarts() > record.restarts() + 1

@@ -155,6 +155,13 @@ class RequeueRulesTest {
     }
 
     @Test
+    void storedJobStaysInTheAllocationOfATargetThatHasRefusedIt() {
+        RequeueRecord givenUp = record(RequeueRecord.Stage.REQUEUING, "n2").withTarget(Job.STORAGE, 1);
+
+        assertEquals(Step.FINISH, RequeueRules.next(givenUp, facts("RUNNING n2 1", Fate.IS_STORED, 99, -1)));
+    }
+
+    @Test
     void noAnswerLetsAJobComputeForLongWithoutAnAllocation() {
         for (String answer : ANSWERS) {
             for (String target : List.of("n1", "n2")) {

@@ -40,7 +40,7 @@ class SlurmOnCgroupV2Test {
               scontrol update NodeName=n1 State=RESUME
               touch go
               while squeue -h | grep -q .; do sleep 1; done
-              cat out' 2>/tmp/errors || { cat /tmp/errors err; tail -n 30 /var/log/fulcrum-lab/lab/*/*.log; exit 1; }
+              cat out' 2>/tmp/errors || { cat /tmp/errors err; tail -n 30 /var/lib/fulcrum-lab/lab/*/*.log; exit 1; }
             $lab down 2>/dev/null
             find /sys/fs/cgroup -name '*slurm*'
             """.formatted(System.getProperty("java.home"), repository);
