@@ -30,16 +30,11 @@ record ProtectedEnds(SlurmContext context) {
      * again.
      */
     static boolean isRequeued(SlurmJob slurmJob, String jobId, String node) {
-        // The ticket of a job that has just arrived is still open, and explains one requeue.
-        boolean isRequeuedAgain = !slurmJob.isAllocated()
-                && Ticket.of(slurmJob)
-                        .filter(ticket -> slurmJob.restarts() > ticket.restarts() + 1)
-                        .isPresent();
         return !slurmJob.isOver()
                 && Ticket.of(slurmJob)
                         .filter(ticket -> !ticket.isOpen())
                         .map(ticket -> !ticket.job().equals(jobId) || slurmJob.restarts() > ticket.restarts())
-                        .orElse(!slurmJob.isOn(node) || isRequeuedAgain);
+                        .orElse(!slurmJob.isOn(node));
     }
 
     /**

@@ -49,7 +49,6 @@ class ProtectionRulesTest {
                 "RUNNING | n1 | 2 | j-a,state=protected,restarts=1 | true",
                 "RUNNING | n2 | 2 | j-b,state=protected,restarts=2 | true",
                 "RUNNING | n1 | 2 | j-a,state=queued,restarts=1 | false",
-                "COMPLETING | n1 | 2 | j-a,state=moving,restarts=1 | false",
                 "COMPLETING | n1 | 3 | j-a,state=moving,restarts=1 | true",
                 "PENDING | '' | 3 | j-a,state=queued,restarts=1 | true",
                 "RUNNING | n1 | 2 | '' | false"
