@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Executor;
 import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.runtime.api.EventExport;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.export.EventExport;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Notice;
 

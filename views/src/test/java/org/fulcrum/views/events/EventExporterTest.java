@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.runtime.api.EventExport;
+import org.fulcrum.runtime.api.export.EventExport;
 import org.fulcrum.views.ScriptedArchive;
 import org.fulcrum.views.kit.data.Notice;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.EventExport;
+import org.fulcrum.runtime.api.export.EventExport;
 import org.fulcrum.runtime.cli.select.FilterWords;
 import org.fulcrum.runtime.cli.text.Table;
 import org.fulcrum.runtime.cli.text.Tables;

@@ -44,6 +44,8 @@ class FaultTableTest {
     /** The cells of the first tier, as a fault point and a column. */
     private static final Map<String, String> QUICK_CELLS = Map.of(
             "DEPART_PREPARED", "target full",
+            "ONWARD_STOPPED", "source cut",
+            "ONWARD_READY", "home stopped",
             "RETURN_COMMITTED", "home killed");
 
     private final LabPool labs = new LabPool("t-table", LABS, 3);

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.api;
+package org.fulcrum.runtime.api.export;
 
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -7,6 +7,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.job.JobName;
 
 /** Writes events as CSV and JSON. The console and {@code fulcrum events} both use this class. */
