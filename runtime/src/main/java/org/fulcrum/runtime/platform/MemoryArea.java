@@ -29,9 +29,6 @@ public record MemoryArea(
     /** Max number of areas of one process. */
     public static final int MAX_COUNT = 4096;
 
-    /** A larger mapping without access is taken for a reservation of addresses. */
-    private static final long MAX_RESERVED_BYTES = 1L << 30;
-
     /** Returns the size in bytes. */
     public long length() {
         return end - start;
@@ -47,7 +44,7 @@ public record MemoryArea(
                 && !v.kernelOwned()
                 && !v.has(VmaFlag.SEALED)
                 && !v.has(VmaFlag.MERGEABLE)
-                && (v.protection() != 0 || v.length() <= MAX_RESERVED_BYTES);
+                && !v.isReservation();
     }
 
     /**

@@ -5,9 +5,11 @@ import java.util.List;
 
 /**
  * Finds memory whose protection must be changed while pages are sent or received. For example, the process has no
- * permission to read a guard page, or to change code that it has generated. Only the parts around such pages are
- * changed, never a whole mapping. If a large reserved mapping became writable, its full size would count as memory that
- * the kernel has promised (mmap(2), overcommit).
+ * permission to read a guard page, or to change code that it has generated.
+ *
+ * <p>A mapping is changed as a whole. The kernel does not always merge the pieces of a mapping again, and mremap(2)
+ * fails for a range with several mappings. In a {@link Vma#isReservation reservation}, only the parts around the pages
+ * are changed. Otherwise, its full size would count as memory that the kernel has promised (mmap(2), overcommit).
  */
 public final class ProtectionOverrides {
     /** Max distance between pages whose protection is changed together, in bytes. This reduces the number of calls. */
@@ -55,7 +57,11 @@ public final class ProtectionOverrides {
 
     private static void addRange(List<ProtectedRange> ranges, Vma v, long start, long end) {
         ProtectedRange last = ranges.isEmpty() ? null : ranges.getLast();
-        if (last != null && last.start() >= v.start() && start - last.end() <= MAX_GAP_BYTES) {
+        if (!v.isReservation()) {
+            if (last == null || last.start() != v.start()) {
+                ranges.add(new ProtectedRange(v.start(), v.end(), v.protection()));
+            }
+        } else if (last != null && last.start() >= v.start() && start - last.end() <= MAX_GAP_BYTES) {
             ranges.set(ranges.size() - 1, new ProtectedRange(last.start(), end, last.protection()));
         } else {
             ranges.add(new ProtectedRange(start, end, v.protection()));

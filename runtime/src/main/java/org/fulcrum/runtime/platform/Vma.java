@@ -175,6 +175,11 @@ public record Vma(
         return path.equals("[stack]") || has(VmaFlag.GROWS_DOWN);
     }
 
+    /** Returns whether the mapping probably only reserves addresses: it allows no access, and exceeds 1 GiB. */
+    public boolean isReservation() {
+        return protection == 0 && length() > 1L << 30;
+    }
+
     /** Returns whether the mapping overlaps an address range. */
     public boolean overlaps(long from, long to) {
         return start < to && from < end;

@@ -20,13 +20,13 @@ class ProtectionOverridesTest {
     }
 
     @Test
-    void onlyInaccessiblePartsOfPageRunAreOverridden() {
+    void inaccessibleMappingsAreOverriddenAsAWhole() {
         List<Vma> mappings =
                 List.of(memory(0x1000, 0x3000, 0), memory(0x3000, 0x5000, 3), memory(0x5000, 0x7000, Vma.READ));
         assertEquals(
                 List.of(
-                        new ProtectionOverrides.ProtectedRange(0x2000, 0x3000, 0),
-                        new ProtectionOverrides.ProtectedRange(0x5000, 0x6000, Vma.READ)),
+                        new ProtectionOverrides.ProtectedRange(0x1000, 0x3000, 0),
+                        new ProtectionOverrides.ProtectedRange(0x5000, 0x7000, Vma.READ)),
                 ProtectionOverrides.of(Vma.READ | Vma.WRITE, List.of(new PageRun(0x2000, 0x6000)), mappings));
     }
 

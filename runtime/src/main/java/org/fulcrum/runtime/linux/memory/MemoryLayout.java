@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.linux.memory;
 
+import static org.fulcrum.runtime.abi.MapFlags.MADV_POPULATE_WRITE;
 import static org.fulcrum.runtime.abi.MapFlags.MLOCK_ONFAULT;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_MM_MAP;
 
@@ -125,11 +127,25 @@ public final class MemoryLayout {
                 .filter(v -> !v.shared() || v.sharedMemory() || v.mailbox())
                 .toList();
         protectedRanges = ProtectionOverrides.of(Vma.READ | Vma.WRITE, sealed.withoutSealed(runs), receiving);
-        process.batch(
-                process.leader(),
-                protectedRanges.stream()
-                        .map(o -> protect(o, o.protection() | Vma.READ | Vma.WRITE))
-                        .toList());
+        List<Step> steps = new ArrayList<>();
+        receiving.stream().filter(Vma::isReservation).forEach(v -> steps.addAll(firstPageSteps(v)));
+        protectedRanges.forEach(o -> steps.add(protect(o, o.protection() | Vma.READ | Vma.WRITE)));
+        process.batch(process.leader(), steps);
+    }
+
+    /**
+     * Creates the first page that a reservation will receive. A mapping gets its anon_vma with its first page, and the
+     * kernel merges only pieces that share one.
+     */
+    private List<Step> firstPageSteps(Vma reservation) {
+        return protectedRanges.stream()
+                .filter(o -> reservation.overlaps(o.start(), o.end()))
+                .findFirst()
+                .map(o -> List.of(
+                        Step.of("mprotect", Nr.MPROTECT, o.start(), PAGE_BYTES, Vma.READ | Vma.WRITE),
+                        Step.tolerant("madvise", Nr.MADVISE, o.start(), PAGE_BYTES, MADV_POPULATE_WRITE),
+                        Step.of("mprotect", Nr.MPROTECT, o.start(), PAGE_BYTES, o.protection())))
+                .orElse(List.of());
     }
 
     /** Returns the pages that the image lists. Any thread may call this method. */

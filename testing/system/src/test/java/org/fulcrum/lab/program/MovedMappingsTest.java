@@ -10,6 +10,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that mappings keep their contents, their files and their guard pages in moves. */
@@ -72,6 +73,34 @@ class MovedMappingsTest {
                 move("n1")
                 assert page[:2] == b"ca"
                 """.formatted(writingNode));
+    }
+
+    /** The pages lie far apart. mremap(2) fails with EFAULT if a move has split the mapping. */
+    @ParameterizedTest
+    @CsvSource({"16, 1, -1", "16, 0, -1", "2048, 0, -1", "16, 1, file.fileno()"})
+    void unwritableMappingWithPagesCanBeResized(int mebibytes, int protection, String descriptor) throws Exception {
+        SelfMovingScript.run(lab, """
+                size, protection, MREMAP_MAYMOVE, MAP_NORESERVE = %d << 20, %d, 1, 0x4000
+                libc.mmap.restype = libc.mremap.restype = ctypes.c_long
+                offsets = range(2 << 20, size, size // 4)
+                with tempfile.NamedTemporaryFile(dir="/var/tmp") as file:
+                    file.truncate(2 * size)
+                    descriptor = %s
+                    flags = mmap.MAP_PRIVATE | (mmap.MAP_ANONYMOUS | MAP_NORESERVE if descriptor < 0 else 0)
+                    start = libc.mmap(None, ctypes.c_long(size), mmap.PROT_READ | mmap.PROT_WRITE, flags, descriptor, 0)
+                    libc.madvise(ctypes.c_long(start), ctypes.c_long(size), mmap.MADV_NOHUGEPAGE)
+                    for offset in offsets:
+                        ctypes.memset(start + offset, 7, 1)
+                    assert libc.mprotect(ctypes.c_long(start), ctypes.c_long(size), protection) == 0
+                    for node in "n2", "n3", "n1":
+                        move(node)
+                        start = libc.mremap(
+                            ctypes.c_long(start), ctypes.c_long(size), ctypes.c_long(size + 4096), MREMAP_MAYMOVE)
+                        assert start > 0, node
+                        size += 4096
+                    assert libc.mprotect(ctypes.c_long(start), ctypes.c_long(size), mmap.PROT_READ) == 0
+                    assert all(ctypes.string_at(start + offset, 1) == b"\\7" for offset in offsets)
+                """.formatted(mebibytes, protection, descriptor));
     }
 
     @Test
