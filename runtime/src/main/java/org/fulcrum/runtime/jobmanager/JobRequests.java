@@ -119,7 +119,7 @@ record JobRequests(
 
     private ControlMessage.Answer lead(long id, JobOrder<?> order, Caller caller) throws OperatorException {
         JobAccess site = new SiteJobAccess(
-                parts.membership(), viewOf(parts.access().people().forwarded(caller)), "");
+                parts.membership(), viewOf(parts.access().people().forwarded(caller)), "", true);
         Object result = new OrderLeader(site, partTransfers::lead).carryOut(order);
         return result instanceof MoveResult move ? new ControlMessage.MoveEnded(id, move) : forConsole(id, result);
     }

@@ -35,6 +35,13 @@ public final class RecordCodec {
         }
     };
 
+    private static final ClassValue<Class<?>[]> KINDS = new ClassValue<>() {
+        @Override
+        protected Class<?>[] computeValue(Class<?> type) {
+            return kindsOf(type).toArray(Class<?>[]::new);
+        }
+    };
+
     private RecordCodec() {}
 
     /** Returns the bytes of a value. */
@@ -108,7 +115,7 @@ public final class RecordCodec {
             return named(in, declared.getEnumConstants(), constant -> ((Enum<?>) constant).name());
         }
         if (declared.isInterface()) {
-            return readRecord(in, named(in, kindsOf(declared).toArray(Class<?>[]::new), Class::getSimpleName));
+            return readRecord(in, named(in, KINDS.get(declared), Class::getSimpleName));
         }
         return switch (declared.getSimpleName()) {
             case "int", "Integer" -> in.int32();

@@ -80,7 +80,14 @@ class JobCommandsTest {
                         || (System.getProperty("os.version", "").matches("[56]\\..*")
                                 && end.errors().contains("status unknown")),
                 end.status() + " " + end.errors());
-        assertTrue(lab.fulcrum("n1", "events", "--audit").text().contains(id + " with signal 10"));
+        // The leader audits the order, but not its own step for the job's only part.
+        assertEquals(
+                1,
+                lab.fulcrum("n1", "events", "--audit")
+                        .text()
+                        .lines()
+                        .filter(line -> line.contains(id + " with signal 10"))
+                        .count());
     }
 
     @Test

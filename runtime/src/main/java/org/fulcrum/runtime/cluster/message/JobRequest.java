@@ -36,18 +36,6 @@ public sealed interface JobRequest {
                 || this instanceof Reboot;
     }
 
-    /** Returns whether this is one of the requests into which a leader turns an order. */
-    default boolean isForOnePart() {
-        return this instanceof Explain
-                || this instanceof Migrate
-                || this instanceof Kill
-                || this instanceof KillStored
-                || this instanceof Hibernate
-                || this instanceof Checkpoint
-                || this instanceof Resume
-                || this instanceof CancelHandover;
-    }
-
     /** Returns whether a node of release 0.2 can read the request. */
     default boolean isOfRelease02() {
         return !(this instanceof Lead

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.cluster.request;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -302,6 +303,13 @@ public final class NodeRequests implements Peers, AutoCloseable {
         return ask(node, caller, question, ControlMessage.MoveEnded.class, ControlMessage.MoveEnded::result);
     }
 
+    /** Carries out a local step of an order that this node leads. Only the order gets an entry in the audit log. */
+    public <A extends ControlMessage.Answer> CompletableFuture<A> carryOutStep(
+            JobRequest step, Caller caller, Class<A> answerType) {
+        Request request = new Request(caller, new ControlMessage.JobControlQuestion(nextId(), step));
+        return read(self, Objects.requireNonNull(dispatcher).dispatchStep(request), answerType, answer -> answer);
+    }
+
     /** Orders a node to send its guests away, and to give its jobs new homes. */
     public CompletableFuture<NodeAvailability> drainJobs(String node, JobRequest request, Caller caller) {
         var question = new ControlMessage.JobControlQuestion(nextId(), request);
@@ -392,6 +400,11 @@ public final class NodeRequests implements Peers, AutoCloseable {
                                     return answer;
                                 },
                                 Thread::startVirtualThread);
+        return read(node, pending, answerType, reader);
+    }
+
+    private static <A extends ControlMessage.Answer, T> CompletableFuture<T> read(
+            String node, CompletableFuture<ControlMessage.Answer> pending, Class<A> answerType, Function<A, T> reader) {
         return pending.thenCompose(answer -> answerType.isInstance(answer)
                 ? CompletableFuture.completedFuture(reader.apply(answerType.cast(answer)))
                 : CompletableFuture.failedFuture(

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
@@ -76,7 +77,8 @@ final class RequestDispatcher {
         }
         Thread.ofVirtual().name("answering").start(() -> {
             try {
-                answer(peer, address, new Request(access.verify(peer, claimed.caller()), claimed.question()), reply);
+                Request request = new Request(access.verify(peer, claimed.caller()), claimed.question());
+                answer(peer, address, request, audited(peer, request, reply));
             } finally {
                 permits.release();
             }
@@ -85,31 +87,47 @@ final class RequestDispatcher {
 
     /** Answers the request of a local user, and returns the final answer. */
     CompletableFuture<ControlMessage.Answer> dispatchLocal(Request request) {
+        return answerLocally(request, reply -> audited(credentials.self(), request, reply));
+    }
+
+    /** Like {@link #dispatchLocal}, for a step of an order that this node leads. Only the order is audited. */
+    CompletableFuture<ControlMessage.Answer> dispatchStep(Request request) {
+        return answerLocally(request, reply -> reply);
+    }
+
+    private CompletableFuture<ControlMessage.Answer> answerLocally(
+            Request request, UnaryOperator<Consumer<ControlMessage.Answer>> auditing) {
         CompletableFuture<ControlMessage.Answer> result = new CompletableFuture<>();
-        Thread.ofVirtual()
-                .name("answering")
-                .start(() -> answer(credentials.self(), "localhost", request, answer -> {
-                    if (!(answer instanceof ControlMessage.MoveAccepted)) {
-                        result.complete(answer);
-                    }
-                }));
+        Consumer<ControlMessage.Answer> reply = auditing.apply(answer -> {
+            if (!(answer instanceof ControlMessage.MoveAccepted)) {
+                result.complete(answer);
+            }
+        });
+        Thread.ofVirtual().name("answering").start(() -> answer(credentials.self(), "localhost", request, reply));
         return result;
+    }
+
+    /** Audits the final answer to a request, before {@code reply} gets it. */
+    private Consumer<ControlMessage.Answer> audited(
+            Identity peer, Request request, Consumer<ControlMessage.Answer> reply) {
+        return answer -> {
+            if (!(answer instanceof ControlMessage.MoveAccepted)) {
+                access.audit(peer, credentials.self().name(), request, answer);
+            }
+            reply.accept(answer);
+        };
     }
 
     private void answer(Identity peer, String address, Request request, Consumer<ControlMessage.Answer> reply) {
         String self = credentials.self().name();
         long id = request.question().id();
-        Consumer<ControlMessage.Answer> finish = answer -> {
-            access.audit(peer, self, request, answer);
-            reply.accept(answer);
-        };
         try {
             rights.check(peer, request.question());
             access.check(self, request);
             if (request.question() instanceof ControlMessage.MoveQuestion q) {
                 var ended = handler.move(q.pid(), Destination.parse(q.destination()), q.order(), request.caller());
                 reply.accept(new ControlMessage.MoveAccepted(id));
-                CompletableFuture<?> unusedReply = ended.whenComplete((result, failed) -> finish.accept(
+                CompletableFuture<?> unusedReply = ended.whenComplete((result, failed) -> reply.accept(
                         failed == null
                                 ? new ControlMessage.MoveEnded(id, result)
                                 : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
@@ -118,13 +136,13 @@ final class RequestDispatcher {
                         && q.request().isSlow()) {
                     reply.accept(new ControlMessage.MoveAccepted(id));
                 }
-                finish.accept(carryOutAndRecord(peer, address, request));
+                reply.accept(carryOutAndRecord(peer, address, request));
             }
         } catch (OperatorException refused) {
-            finish.accept(ControlMessage.ErrorAnswer.of(id, refused));
+            reply.accept(ControlMessage.ErrorAnswer.of(id, refused));
         } catch (RuntimeException failed) {
             LOG.error(LogEvent.INTERNAL_ERROR, "could not answer {}", request, failed);
-            finish.accept(new ControlMessage.ErrorAnswer(id, "internal", failed.toString()));
+            reply.accept(new ControlMessage.ErrorAnswer(id, "internal", failed.toString()));
         }
     }
 

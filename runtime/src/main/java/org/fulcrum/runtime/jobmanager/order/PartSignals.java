@@ -48,7 +48,7 @@ record PartSignals(JobAccess site, JobOrder.Signal order) {
 
     private int signalWithRetries(JobRow known) throws OperatorException {
         long deadline = System.nanoTime() + KILL_TIMEOUT_NANOS;
-        for (JobRow job = known; ; job = site.knownJob(known.id())) {
+        for (JobRow job = known; ; job = site.knownJob(job.key())) {
             boolean isLastTry = System.nanoTime() - deadline >= 0;
             try {
                 return signalOnce(job);

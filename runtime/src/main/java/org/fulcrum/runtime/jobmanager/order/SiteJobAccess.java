@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
@@ -25,8 +26,19 @@ import org.fulcrum.runtime.security.Caller;
  * The {@link JobAccess} to the nodes of the local site.
  *
  * @param likelyHome the node that is asked first for a job; empty for the checkpoint directory
+ * @param isLeader whether the requests are the steps of an order that this node has received
  */
-public record SiteJobAccess(Membership membership, Visibility view, String likelyHome) implements JobAccess {
+public record SiteJobAccess(Membership membership, Visibility view, String likelyHome, boolean isLeader)
+        implements JobAccess {
+    /** Creates the access of a command or a console. */
+    public SiteJobAccess(Membership membership, Visibility view, String likelyHome) {
+        this(membership, view, likelyHome, false);
+    }
+
+    private boolean isLocalStep(String node) {
+        return isLeader && node.equals(self());
+    }
+
     /** Returns the nodes of the site. */
     public SiteJobs siteJobs() {
         return new SiteJobs(membership);
@@ -106,12 +118,21 @@ public record SiteJobAccess(Membership membership, Visibility view, String likel
     /** Needs no timeout of its own, because a question to a silent node ends with an error. */
     @Override
     public JsonElement ask(String node, JobRequest request) throws OperatorException {
-        return JsonParser.parseString(Answers.await(requests().askAboutJobs(node, request, view.reader())));
+        return JsonParser.parseString(Answers.await(
+                isLocalStep(node)
+                        ? requests()
+                                .carryOutStep(request, caller(), ControlMessage.JobControlAnswer.class)
+                                .thenApply(ControlMessage.JobControlAnswer::json)
+                        : requests().askAboutJobs(node, request, caller())));
     }
 
     @Override
     public CompletableFuture<MoveResult> order(String node, JobRequest order) {
-        return requests().moveJob(node, order, view.reader());
+        return isLocalStep(node)
+                ? requests()
+                        .carryOutStep(order, caller(), ControlMessage.MoveEnded.class)
+                        .thenApply(ControlMessage.MoveEnded::result)
+                : requests().moveJob(node, order, caller());
     }
 
     @Override

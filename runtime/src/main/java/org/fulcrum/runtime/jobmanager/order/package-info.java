@@ -1,4 +1,7 @@
-/** Leads the requests of people for whole jobs: finds the parts, and sends each part its request. */
+/**
+ * Leads the requests of people for whole jobs: finds the parts, and sends each part its request. An order waits for its
+ * parts on the caller's thread.
+ */
 @NullMarked
 package org.fulcrum.runtime.jobmanager.order;
 

@@ -1,7 +1,9 @@
 package org.fulcrum.runtime.lifecycle.parts;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -11,6 +13,8 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.security.Caller;
 
 /**
@@ -34,15 +38,36 @@ public record PartTransfer(JobOrder.Transfer order, Caller caller, List<String> 
                 .map(part -> nodes.apply(part.home(), JobRequest.forPart(order, part)))
                 .toList();
         CompletableFuture<MoveResult> all = MoveResult.together(moves);
-        if (!awaitSuccess(all) && order instanceof JobOrder.Hibernate) {
-            List<CompletableFuture<MoveResult>> resumes = IntStream.range(0, moves.size())
-                    .filter(i -> awaitSuccess(moves.get(i)))
-                    .mapToObj(moving::get)
-                    .map(part -> nodes.apply(part.home(), resume(part.id(), part.home())))
-                    .toList();
-            resumes.forEach(PartTransfer::awaitSuccess);
+        if (awaitSuccess(all) || !(order instanceof JobOrder.Hibernate)) {
+            return Answers.await(all);
         }
-        return Answers.await(all);
+        List<String> stillStored = resumeStored(moves, nodes);
+        if (stillStored.isEmpty()) {
+            return Answers.await(all);
+        }
+        String cause;
+        try {
+            cause = Answers.await(all).describe();
+        } catch (OperatorException e) {
+            cause = Failures.describe(e);
+        }
+        throw new OperatorException(
+                Obstacle.STORAGE.code(),
+                "job " + jobId() + " did not hibernate, and its part " + String.join(", ", stillStored)
+                        + " has not resumed yet; see `fulcrum jobs` and `fulcrum resume`. The cause: " + cause);
+    }
+
+    /** Resumes the parts whose moves have succeeded. Returns the ids of those that stay stored. */
+    private List<String> resumeStored(
+            List<CompletableFuture<MoveResult>> moves,
+            BiFunction<String, JobRequest, CompletableFuture<MoveResult>> nodes) {
+        Map<String, CompletableFuture<MoveResult>> resumes = new TreeMap<>();
+        IntStream.range(0, moves.size())
+                .filter(i -> awaitSuccess(moves.get(i)))
+                .mapToObj(moving::get)
+                .forEach(part -> resumes.put(part.id(), nodes.apply(part.home(), resume(part.id(), part.home()))));
+        resumes.values().removeIf(PartTransfer::awaitSuccess);
+        return List.copyOf(resumes.keySet());
     }
 
     private static boolean awaitSuccess(CompletableFuture<MoveResult> move) {

@@ -43,9 +43,6 @@ public record NodeAccess(RoleResolver people, AuditLog log, ClusterState cluster
 
     @Override
     public void audit(Identity origin, String node, Request request, ControlMessage.Answer answer) {
-        if (origin.equals(people.self()) && node.equals(origin.name()) && isStepOfAnOrder(request)) {
-            return; // the order itself gets an entry
-        }
         Operation operation = Operation.of(node, request.question());
         AuditLog.Outcome outcome = switch (answer) {
             case ControlMessage.ErrorAnswer error -> failure(error.code(), error.text());
@@ -59,12 +56,6 @@ public record NodeAccess(RoleResolver people, AuditLog log, ClusterState cluster
         if (operation.action().isOrder() || DENIALS.contains(outcome.code())) {
             log.add(request.caller(), origin, operation, ownerName(operation), outcome);
         }
-    }
-
-    private static boolean isStepOfAnOrder(Request request) {
-        return request.question() instanceof ControlMessage.JobControlQuestion q
-                && q.request().isForOnePart()
-                && !request.caller().name().equals(Caller.RUNTIME);
     }
 
     /** Audits a local operation that was no {@link Request}. */

@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.jobmanager.survey.PartSamples.row;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -73,6 +74,9 @@ class OrderLeaderTest {
 
         @Override
         public JobRow knownJob(JobKey job) {
+            if (job.home().equals("n9")) {
+                return knownJob(job.id());
+            }
             return job.equals(FIRST.key()) ? FIRST : further.getFirst();
         }
 
@@ -112,7 +116,7 @@ class OrderLeaderTest {
         public CompletableFuture<MoveResult> order(String node, JobRequest order) {
             requests.add(order.getClass().getSimpleName() + " " + node);
             return CompletableFuture.completedFuture(
-                    node.equals("n3")
+                    node.equals("n3") || node.equals("n4") && order instanceof JobRequest.Resume
                             ? new MoveResult.Refused(List.of(Reason.blocker("job-socket", "has a socket")))
                             : new MoveResult.Moved(new MoveCost(node, Job.STORAGE, 1, 1, 1)));
         }
@@ -164,6 +168,16 @@ class OrderLeaderTest {
     void storedPartsResumeAtTheirHomesIfOnePartStays() throws OperatorException {
         assertFalse(lead(HIBERNATE).succeeded());
         assertEquals(List.of("Hibernate n1", "Hibernate n2", "Hibernate n3", "Resume n1", "Resume n2"), requests);
+    }
+
+    @Test
+    void failedHibernationNamesThePartThatHasNotResumed() {
+        further.set(0, row(1, JobRow.RUNNING, "n4", 1));
+
+        String message = String.valueOf(
+                assertThrows(OperatorException.class, () -> lead(HIBERNATE)).getMessage());
+        assertTrue(message.contains("its part " + further.getFirst().id() + " has not resumed"), message);
+        assertTrue(message.endsWith("has a socket"), message);
     }
 
     @Test
