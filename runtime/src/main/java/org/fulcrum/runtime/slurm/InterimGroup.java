@@ -47,6 +47,11 @@ public record InterimGroup(int uid, String slurmId) {
         return JobGroups.roots().stream().map(root -> root.resolve(name)).toList();
     }
 
+    /** Returns whether the groups exist. They may be empty. */
+    public boolean exists() throws IOException {
+        return candidates().stream().anyMatch(Files::exists);
+    }
+
     /** Returns the processes in the groups. */
     public Set<Integer> processes() throws IOException {
         return candidates().stream().flatMap(JobGroups::processesIn).collect(Collectors.toSet());

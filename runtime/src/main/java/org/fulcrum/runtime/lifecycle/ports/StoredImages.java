@@ -34,6 +34,11 @@ public interface StoredImages {
         return stored;
     }
 
+    /** Returns whether all further parts of a job are stored. */
+    default boolean hasAllFurtherParts(Job first) throws OperatorException {
+        return storedFurtherParts(first).size() >= first.parts().size() - 1;
+    }
+
     /** Resumes a job that Slurm has started on this node, and records the event. */
     MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles) throws OperatorException;
 

@@ -45,6 +45,11 @@ public interface LocalSlurm {
     /** Returns whether the Epilog of a job that has left is still running. */
     boolean runsEpilog();
 
+    /**
+     * Returns whether a handover has taken the processes of a job out of Slurm's reach, also if they have ended since.
+     */
+    boolean isDetached(Job job) throws IOException;
+
     /** Stops the detached processes of a job, or lets them continue. */
     void setFrozen(Job job, boolean isFrozen) throws IOException;
 

@@ -95,6 +95,11 @@ public record MachineSlurm(String self, SlurmWatch watch, StatusLinks statusLink
     }
 
     @Override
+    public boolean isDetached(Job job) throws IOException {
+        return interimOf(job).exists();
+    }
+
+    @Override
     public void setFrozen(Job job, boolean isFrozen) throws IOException {
         interimOf(job).setFrozen(isFrozen);
     }

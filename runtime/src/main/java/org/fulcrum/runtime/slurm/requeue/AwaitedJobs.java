@@ -74,7 +74,7 @@ final class AwaitedJobs {
             throw new OperatorException("not-now", "the last copy of the job may still run");
         }
         if (ticket.isPresent()) {
-            context.tickets().remove(slurmId, ticket.get().job());
+            context.tickets().remove(slurmId, ticket.get().job(), false);
         }
         return Optional.empty();
     }

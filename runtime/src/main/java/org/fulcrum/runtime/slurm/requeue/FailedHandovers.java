@@ -1,9 +1,12 @@
 package org.fulcrum.runtime.slurm.requeue;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.node.AwayProcesses;
 
 /**
@@ -13,22 +16,25 @@ import org.fulcrum.runtime.slurm.node.AwayProcesses;
 final class FailedHandovers {
     static final int MAX_PER_JOB = 2;
 
-    private record Failures(int count, String lastTarget, String lastCause) {}
+    private record Failures(int count, List<String> lastTarget, String lastCause) {}
 
     private final Map<String, Failures> byJob = AwayProcesses.latestJobs();
 
+    /** Counts a failure. {@code target} has the nodes of the wanted allocation, separated by commas. */
     void add(String jobId, String target, String cause) {
+        List<String> nodes =
+                Stream.of(target.split(",")).map(SlurmController::slurmName).toList();
         byJob.merge(
-                jobId, new Failures(1, target, cause), (earlier, _) -> new Failures(earlier.count + 1, target, cause));
+                jobId, new Failures(1, nodes, cause), (earlier, _) -> new Failures(earlier.count + 1, nodes, cause));
     }
 
-    /** Leaves out the node on which a job's last handover has failed, unless that node is the only one. */
+    /** Leaves out the nodes on which a job's last handover has failed, unless no other node remains. */
     Set<String> withoutLastTarget(String jobId, Set<String> nodes) {
         Failures failures = byJob.get(jobId);
-        return failures == null || nodes.size() == 1
+        return failures == null || failures.lastTarget.containsAll(nodes)
                 ? nodes
                 : nodes.stream()
-                        .filter(node -> !node.equals(failures.lastTarget))
+                        .filter(node -> !failures.lastTarget.contains(node))
                         .collect(Collectors.toSet());
     }
 

@@ -50,14 +50,15 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
      * job.
      */
     private void rescue(SlurmJob slurmJob) throws IOException {
-        if (state.ticket().state() == Ticket.State.MOVING) {
+        boolean isDetached =
+                state.context().local().isDetached(state.job()); // otherwise, Slurm is ending the processes
+        if (isDetached && state.ticket().state() == Ticket.State.MOVING) {
             state.store(state.record().with(RequeueRecord.Stage.REQUEUING));
             return;
         }
         state.context().local().setFrozen(state.job(), false);
         try {
-            if (state.context().images().storedFurtherParts(state.job()).size()
-                    >= state.job().parts().size() - 1) {
+            if (isDetached && state.context().images().hasAllFurtherParts(state.job())) {
                 state.setResult(state.moveTo(Job.STORAGE));
             }
             if (state.fate() == JobProcesses.Fate.RUNS_HERE) {
@@ -69,7 +70,7 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
     }
 
     /**
-     * Lets a job that cannot be stored start again, as it would without the handover: from its checkpoint, or from its
+     * Lets a job that cannot leave start again, as it would without the handover: from its checkpoint, or from its
      * beginning.
      */
     private void startAgain(SlurmJob slurmJob) throws IOException, OperatorException {
@@ -77,7 +78,7 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
         Job job = state.job();
         LOG.warn(
                 LogEvent.SLURM_FAILED,
-                "Slurm has requeued job {}, which cannot be stored, so the job starts again",
+                "Slurm has requeued job {}, which can neither move nor be stored, so the job starts again",
                 job.label());
         if (context.moves()
                 .checkpoints()

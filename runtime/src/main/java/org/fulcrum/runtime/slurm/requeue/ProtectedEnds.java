@@ -89,11 +89,16 @@ record ProtectedEnds(SlurmContext context) {
     }
 
     /**
-     * Follows the SIGTERM of a proxy. Returns true if the job will restart from its checkpoint, and so must not get the
-     * signal.
+     * Follows the SIGTERM of a proxy. Returns true if the job must not get the signal, because it will restart from its
+     * checkpoint, or is leaving the allocation.
      */
     boolean abortBeforeSignal(Job job) throws IOException {
-        if (!isRequeued(job)) {
+        boolean isRequeued = isRequeued(job);
+        // The proxy has checked this before its question, but a handover may have begun since.
+        if (context.local().isDetached(job)) {
+            return true;
+        }
+        if (!isRequeued) {
             return false;
         }
         if (checkpoints().statusOf(job).filter(JobCheckpoints.Status::isUsable).isPresent()) {

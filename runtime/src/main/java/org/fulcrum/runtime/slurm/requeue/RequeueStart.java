@@ -72,6 +72,10 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
                             state.context().peers().nodesOf(slurmJob),
                             new JobRequest.StoreParts(
                                     state.job().slurmId(), state.options().cause())));
+            // A node also reports success if its part has just died.
+            if (state.result().succeeded() && !state.context().images().hasAllFurtherParts(state.job())) {
+                throw new IOException("a part of the job is neither running nor stored");
+            }
         } catch (OperatorException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -349,7 +349,7 @@ public final class Requeues implements JobTransport {
         try {
             MoveResult result = requeue.end().join();
             if (result instanceof MoveResult.RolledBack(Reason cause) && requeue.hasRequeued()) {
-                failures.add(requeue.job().id(), SlurmController.slurmName(target), cause.text());
+                failures.add(requeue.job().id(), target, cause.text());
             }
             return result;
         } catch (CompletionException unfinished) {

@@ -228,8 +228,8 @@ public final class SlurmJobs {
     }
 
     /**
-     * Answers a proxy that has got SIGTERM. Returns true if its job restarts from a checkpoint, and must not get the
-     * signal.
+     * Answers a proxy that has got SIGTERM. Returns true if its job restarts from a checkpoint or is leaving, and must
+     * not get the signal.
      */
     public boolean answerSignal(int pid, int uid) throws OperatorException {
         if (jobsBeside(pid, uid)

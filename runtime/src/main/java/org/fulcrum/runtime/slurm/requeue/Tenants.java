@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -97,6 +98,20 @@ final class Tenants {
         }
     }
 
+    /** Removes the ticket of a job that Slurm has requeued, and whose processes have ended here. */
+    private void letStartAgain(Job job, SlurmJob requeued) throws IOException {
+        // Without a handover on this node, an open ticket stems from the job's arrival.
+        boolean removesOpenTicket = !job.isProtected()
+                && !context.controller().status(job.id()).has(JobOperation.HANDOVER)
+                && Ticket.of(requeued)
+                        .filter(ticket -> ticket.isOpen() && ticket.terms().isRequeueable())
+                        .isPresent();
+        if (removesOpenTicket) {
+            context.tickets().leaveReservation(requeued, job.id());
+        }
+        context.tickets().remove(job.slurmId(), job.id(), removesOpenTicket);
+    }
+
     /** Returns true when the job's allocation has ended, with its Epilog. */
     private boolean checkEnded(Job job, Tenant tenant, long now) throws IOException {
         Optional<SlurmJob> found = context.slurm().job(job.slurmId());
@@ -107,7 +122,7 @@ final class Tenants {
             return false;
         }
         if (found.filter(SlurmJob::isPending).isPresent()) {
-            context.tickets().remove(job.slurmId(), job.id());
+            letStartAgain(job, found.get());
         }
         if (context.local().runsEpilog()) {
             tenant.dueMillis = now + RETRY_MILLIS;

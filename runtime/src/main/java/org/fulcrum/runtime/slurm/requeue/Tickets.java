@@ -110,15 +110,16 @@ record Tickets(SlurmController slurm, NodeClock clock) {
     }
 
     /**
-     * Removes the closed ticket of a requeued job that cannot continue. If that job has moved, Slurm gets its whole
-     * time limit again.
+     * Removes the ticket of a requeued job that cannot continue. If that job has moved, Slurm gets its whole time limit
+     * again. An open ticket stays, unless {@code mayBeOpen} is set.
      */
-    void remove(String slurmId, String jobId) throws IOException {
+    void remove(String slurmId, String jobId, boolean mayBeOpen) throws IOException {
         slurm.change(
                 slurmId,
                 job -> Ticket.of(job)
-                        .filter(ticket ->
-                                ticket.job().equals(jobId) && !ticket.isOpen() && (job.isPending() || job.isRunning()))
+                        .filter(ticket -> ticket.job().equals(jobId)
+                                && (mayBeOpen || !ticket.isOpen())
+                                && (job.isPending() || job.isRunning()))
                         .map(ticket -> TicketSettings.restarted(job, ticket))
                         .orElse(List.of()));
     }

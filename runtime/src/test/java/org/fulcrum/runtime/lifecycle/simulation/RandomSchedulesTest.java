@@ -1,8 +1,11 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
@@ -12,10 +15,27 @@ import org.junit.jupiter.api.Test;
  * one.
  */
 class RandomSchedulesTest {
+    /** Continues after a violation, so that a long run reports up to ten of them. */
     @Test
     void noScheduleViolatesAnInvariant() {
-        LongStream.range(0, Long.getLong("schedules", TestRun.quickOrFull(2_000L, 10_000L)))
-                .forEach(number -> RandomSchedule.run(TestRun.seed() + number));
+        List<AssertionError> violations = LongStream.range(
+                        0, Long.getLong("schedules", TestRun.quickOrFull(2_000L, 10_000L)))
+                .mapToObj(number -> violationOf(TestRun.seed() + number))
+                .flatMap(Optional::stream)
+                .limit(10)
+                .toList();
+        assertAll(violations.stream().map(violation -> () -> {
+            throw violation;
+        }));
+    }
+
+    private static Optional<AssertionError> violationOf(long seed) {
+        try {
+            List<String> unusedTrace = RandomSchedule.run(seed);
+            return Optional.empty();
+        } catch (AssertionError violation) {
+            return Optional.of(violation);
+        }
     }
 
     @Test

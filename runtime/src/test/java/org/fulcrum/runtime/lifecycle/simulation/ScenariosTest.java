@@ -2,12 +2,14 @@ package org.fulcrum.runtime.lifecycle.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
@@ -284,6 +286,65 @@ class ScenariosTest {
             cluster.time.run(20_000);
             cluster.slurm.type("scontrol", "requeue", job.slurmId);
             assertSurvives(cluster, job);
+        }
+    }
+
+    @Test
+    void unprotectedJobStartsAgainIfItIsRequeuedRightAfterItsArrival() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, false);
+            onceAt(cluster, SlurmFaultPoint.SLURM_MOVED, machine -> machine.killDaemon(600_000));
+            cluster.move(first(job), "n3");
+            cluster.time.run(20_000);
+            job.mayStartAgain = true;
+            cluster.slurm.type("scontrol", "requeue", job.slurmId);
+            assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
+        }
+    }
+
+    @Test
+    void protectedJobRestartsIfSlurmEndsItBeforeItsHandoverHasDetachedIt() {
+        for (int downMillis = 4_000; downMillis < 14_000; downMillis += 250) {
+            try (VirtualCluster cluster = new VirtualCluster(downMillis, 3, true)) {
+                UserJob job = start(cluster, 1, true);
+                long millis = downMillis;
+                onceAt(cluster, SlurmFaultPoint.SLURM_RESERVED, machine -> {
+                    machine.killDaemon(millis);
+                    cluster.slurm.model.preempt(job.slurmId, 1);
+                });
+                cluster.move(first(job), "n3");
+                assertSurvives(cluster, job);
+            }
+        }
+    }
+
+    @Test
+    void signalOfAPreemptionDoesNotReachAProtectedJobThatIsLeaving() {
+        for (int seed = 1; seed <= 100; seed++) {
+            try (VirtualCluster cluster = new VirtualCluster(seed, 3, true)) {
+                UserJob job = start(cluster, 1, true);
+                onceAt(cluster, SlurmFaultPoint.SLURM_RESERVED, _ -> {
+                    cluster.slurm.slowUntil = cluster.time.millis() + 8_000;
+                    cluster.time.after(cluster.between(0, 2_000), () -> cluster.slurm.model.preempt(job.slurmId, 0));
+                });
+                cluster.move(first(job), "n3");
+                cluster.time.run(10_000);
+                assertSurvives(cluster, job);
+            }
+        }
+    }
+
+    @Test
+    void moveFailsIfAFurtherPartHasJustDied() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 2, false);
+            JobCopy further = job.running().getLast();
+            onceAt(cluster, SlurmFaultPoint.SLURM_DETACHED, _ -> further.kill());
+            cluster.move(first(job), "n3");
+            assertTrue(cluster.time.runUntil(120_000, cluster.orders.getLast()::isDone));
+            assertInstanceOf(
+                    MoveResult.RolledBack.class, cluster.orders.getLast().join());
+            assertFalse(cluster.store.has(job.id));
         }
     }
 

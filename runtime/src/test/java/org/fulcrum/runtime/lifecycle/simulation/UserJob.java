@@ -38,6 +38,7 @@ final class UserJob {
     /** Whether Slurm itself has requeued the running job. It may then start again, but must not fail. */
     boolean mayStartAgain;
 
+    boolean hasStartedAgain;
     boolean isCancelled;
 
     UserJob(int number, int parts, boolean wantsProtection) {

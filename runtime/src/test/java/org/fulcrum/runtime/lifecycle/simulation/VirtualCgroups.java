@@ -100,6 +100,11 @@ record VirtualCgroups(VirtualMachine machine, Set<String> openFor) implements Lo
     }
 
     @Override
+    public boolean isDetached(Job job) {
+        return machine.leaving.contains(job.slurmId());
+    }
+
+    @Override
     public void setFrozen(Job job, boolean isFrozen) {
         detached(machine, job).forEach(copy -> copy.isSuspended = isFrozen);
     }

@@ -95,6 +95,7 @@ final class VirtualProxy implements SlurmAllocation {
             } else {
                 cluster.time.require(owner.isExcused || owner.mayStartAgain, "the script of a job starts again");
                 owner.isExcused = true;
+                owner.hasStartedAgain = true;
                 fail();
             }
         });
