@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 
 /** One run of a script on a node, in a new empty directory. */
 public final class ProgramRun {
-    private static final int TIMEOUT_SECONDS = 90;
+    /** On a busy machine, a program with many forwarded calls needs more than 90 s. */
+    private static final int TIMEOUT_SECONDS = 300;
+
     private static final long POLL_INTERVAL_NANOS = 2_000_000;
     private static final int SHORT_TEXT_BYTES = 4000;
 

@@ -19,15 +19,17 @@ class SlurmOnCgroupV2Test {
     /** On a slow or busy host, the emulated machine needs more than 20 minutes. */
     private static final Duration TIMEOUT = Duration.ofMinutes(60);
 
-    private static String script(Path repository) {
+    /** The machine copies the lab's logs to {@code logs}, so that a run that hangs leaves them too. */
+    private static String script(Path repository, Path logs) {
         return """
             set -eu
+            (while sleep 20; do cd /var/lib/fulcrum-lab/lab && cp --parents job/* */*.log %s || :; done) 2>/dev/null &
             export FULCRUM_JAVA_HOME=%s FULCRUM_LAB_WARM_UP=no FULCRUM_LAB_SLOWDOWN=5
             lab=%s/testing/lab/lab.sh
             $lab up --slurm --nodes 2 2>/tmp/up || { cat /tmp/up; tail /var/log/fulcrum-lab/lab/*/*.log; exit 1; }
             install -d -m 777 /var/lib/fulcrum-lab/lab/job
             cd /var/lib/fulcrum-lab/lab/job
-            $lab exec n2 -- sh -ec '
+            $lab exec n2 -- sh -exc '
               setpriv --reuid=nobody --regid=nogroup --clear-groups sbatch -Q -w n1 --mem 100 -o out -e err \\
                 --wrap "echo begins; until [ -e go ]; do sleep 1; done; hostname"
               until [ -s out ]; do sleep 1; done
@@ -40,10 +42,10 @@ class SlurmOnCgroupV2Test {
               scontrol update NodeName=n1 State=RESUME
               touch go
               while squeue -h | grep -q .; do sleep 1; done
-              cat out' 2>/tmp/errors || { cat /tmp/errors err; tail -n 30 /var/lib/fulcrum-lab/lab/*/*.log; exit 1; }
+              cat out' 2>commands || { cat commands err; tail -n 30 /var/lib/fulcrum-lab/lab/*/*.log; exit 1; }
             $lab down 2>/dev/null
             find /sys/fs/cgroup -name '*slurm*'
-            """.formatted(System.getProperty("java.home"), repository);
+            """.formatted(logs, System.getProperty("java.home"), repository);
     }
 
     /** The first lab after a build creates these caches, which is far slower in the emulated machine. */
@@ -63,7 +65,8 @@ class SlurmOnCgroupV2Test {
         createStartupCaches(repository);
         Path directory = Files.createTempDirectory(Path.of("/var/tmp"), "fulcrum-cgroup2");
         try {
-            Files.writeString(directory.resolve("script"), script(repository));
+            Path logs = Files.createDirectories(repository.resolve("target/lab-logs/cgroup-v2"));
+            Files.writeString(directory.resolve("script"), script(repository, logs));
             Process run = new ProcessBuilder(
                             "unshare",
                             "--pid",

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.api;
+package org.fulcrum.runtime.api.export;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +9,8 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.export.EventExport;
+import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.job.JobName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
