@@ -125,8 +125,8 @@ final class JobDrain {
             return StepResult.DONE;
         }
         mover.transports().apply(job).seekRoom(job, result, JobMover.isTemporary(result));
-        return new StepResult.Failed(
-                result.describe(), JobMover.isTemporary(result) || waitOf(job).isPresent());
+        boolean awaitsRoom = !drain.hibernates() && waitOf(job).isPresent();
+        return new StepResult.Failed(result.describe(), JobMover.isTemporary(result) || awaitsRoom);
     }
 
     long longestMoveMillis() {

@@ -30,12 +30,18 @@ public final class DrainRule implements StartRule {
         return status.running()
                 .filter(running -> facts.drain().isPresent()
                         && running.size().isPresent()
-                        && !running.is(RunningJob.Mark.WAITING)
+                        && !awaitsRoom(running, facts)
                         && status.copy().isEmpty()
                         && !status.has(JobOperation.ORDER)
                         && !status.has(JobOperation.HANDOVER)
                         && !status.has(JobOperation.FIRST_GUARD))
                 .map(_ -> AT_ONCE);
+    }
+
+    /** A drain that may store a job tries that again, because room may not come for hours. */
+    private static boolean awaitsRoom(RunningJob running, SharedFacts facts) {
+        return running.is(RunningJob.Mark.WAITING)
+                && facts.drain().filter(JobDrainOrder::hibernates).isEmpty();
     }
 
     /** Jobs whose moves fail slowly must not keep the others from their turn. */

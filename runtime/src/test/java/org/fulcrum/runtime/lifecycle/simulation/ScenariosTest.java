@@ -373,6 +373,22 @@ class ScenariosTest {
     }
 
     @Test
+    void drainStoresAJobOfAFullSiteAfterSlurmHasTimedOut() {
+        for (int seed = 1; seed <= 50; seed++) {
+            try (VirtualCluster cluster = new VirtualCluster(seed, 2, true)) {
+                IntStream.range(0, 3).forEach(_ -> cluster.submit(1, false, 0));
+                VirtualMachine drained = first(start(cluster, 1, false)).machine;
+                cluster.slurm.slowUntil = cluster.time.millis() + 20_000;
+                drained.setDrain(Optional.of(new JobDrainOrder(false, Optional.empty(), true)));
+                assertTrue(
+                        cluster.time.runUntil(
+                                300_000, () -> drained.copies.stream().noneMatch(copy -> copy.isAlive)),
+                        "seed " + seed);
+            }
+        }
+    }
+
+    @Test
     void drainTriesTheOnlyOtherNodeAgainAfterAFailure() {
         try (VirtualCluster cluster = new VirtualCluster(1, 2, true)) {
             UserJob job = start(cluster, 1, false);
