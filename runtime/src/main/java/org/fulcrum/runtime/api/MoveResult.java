@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 
 /** The outcome of a move. A failed move is also reported as a value, not as an exception. */
 public sealed interface MoveResult {
@@ -55,7 +56,7 @@ public sealed interface MoveResult {
         return switch (this) {
             case Moved m -> m.cost().describe();
             case Refused r ->
-                "refused: " + r.reasons().stream().map(Reason::text).collect(Collectors.joining("; "));
+                ReasonMarks.ofRefusal(r.reasons().stream().map(Reason::text).collect(Collectors.joining("; ")));
             case RolledBack r ->
                 "rolled back, and continues on its old node: " + r.reason().text();
             case Lost l -> "lost: " + l.reason().text();

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.jobmanager;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
@@ -47,7 +48,7 @@ record ProtectionState(Optional<JobCheckpoints.Status> status, String failure) {
 
     /** Returns why the job has no checkpoint, or only an old one, although its user wants them. */
     Optional<String> problem() {
-        return loss().map("it is unprotected: "::concat)
+        return loss().map(ReasonMarks::ofLostProtection)
                 .or(() -> Optional.of("its latest checkpoint has failed: " + failure)
                         .filter(_ -> !failure.isEmpty()));
     }

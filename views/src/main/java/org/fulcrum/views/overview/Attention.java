@@ -24,6 +24,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.job.JobName;
 import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
@@ -340,8 +341,9 @@ final class Attention {
     }
 
     private Row stuckDrain(NodeSnapshot node, SnapshotIndex cluster) {
-        String line =
-                cluster.jobs().withNames(node.availability().stuck().getFirst().replace("refused: ", ""));
+        String line = cluster.jobs()
+                .withNames(
+                        ReasonMarks.withoutRefusal(node.availability().stuck().getFirst()));
         String reason = PlainText.shortened(NodeWords.of(line), REASON_CHARACTERS);
         return new Row(
                 Kind.DRAIN,

@@ -13,7 +13,30 @@ public final class ReasonMarks {
     private static final String RESTART = "restart: ";
     private static final String REBOOT = "reboot";
 
+    private static final String REFUSAL = "refused: ";
+    private static final String UNPROTECTED = "it is unprotected: ";
+
     private ReasonMarks() {}
+
+    /** Returns the outcome of a refused move. */
+    public static String ofRefusal(String causes) {
+        return REFUSAL + causes;
+    }
+
+    /** Returns a text without the marks of {@link #ofRefusal}. */
+    public static String withoutRefusal(String text) {
+        return text.replaceAll("(?<=^|: )" + REFUSAL, "");
+    }
+
+    /** Returns the problem of a job that has no usable checkpoint. */
+    public static String ofLostProtection(String cause) {
+        return UNPROTECTED + cause;
+    }
+
+    /** Returns the cause of {@link #ofLostProtection}, or another problem as it is. */
+    public static String causeIn(String problem) {
+        return problem.startsWith(UNPROTECTED) ? problem.substring(UNPROTECTED.length()) : problem;
+    }
 
     /** Returns a reason that also names the person on whose order a node acts. */
     public static String withPerson(String reason, String person) {

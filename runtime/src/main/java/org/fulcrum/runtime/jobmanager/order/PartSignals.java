@@ -48,7 +48,7 @@ record PartSignals(JobAccess site, JobOrder.Signal order) {
 
     private int signalWithRetries(JobRow known) throws OperatorException {
         long deadline = System.nanoTime() + KILL_TIMEOUT_NANOS;
-        for (JobRow job = known; ; job = site.knownJob(job.key())) {
+        for (JobRow job = known; ; job = findAgain(job)) {
             boolean isLastTry = System.nanoTime() - deadline >= 0;
             try {
                 return signalOnce(job);
@@ -58,6 +58,15 @@ record PartSignals(JobAccess site, JobOrder.Signal order) {
                 }
             }
             LockSupport.parkNanos(KILL_PAUSE_NANOS);
+        }
+    }
+
+    /** The last home may be switched off as soon as the part has left it. */
+    private JobRow findAgain(JobRow part) throws OperatorException {
+        try {
+            return site.knownJob(part.key());
+        } catch (OperatorException silentHome) {
+            return site.knownJob(part.id());
         }
     }
 

@@ -51,7 +51,7 @@ class OrderLeaderTest {
     private Caller caller = new Caller("ann", Role.OWNER, "n1", 1);
     private List<String> cancellations = List.of();
 
-    /** The node n3 refuses to store a part. A part on n9 has just ended. */
+    /** The node n3 refuses to store a part. A part on n9 has just ended, and one on n8 has left for n4. */
     private final JobAccess site = new JobAccess() {
         @Override
         public Caller caller() {
@@ -73,7 +73,10 @@ class OrderLeaderTest {
         }
 
         @Override
-        public JobRow knownJob(JobKey job) {
+        public JobRow knownJob(JobKey job) throws OperatorException {
+            if (job.home().equals("n8")) {
+                throw new OperatorException("no-answer", "n8 is off");
+            }
             if (job.home().equals("n9")) {
                 return knownJob(job.id());
             }
@@ -83,7 +86,9 @@ class OrderLeaderTest {
         @Override
         public JobRow knownJob(String id) {
             requests.add("find " + id);
-            return row(2, JobRow.ENDED, "n9", 1);
+            return further.getLast().home().equals("n8")
+                    ? row(2, JobRow.RUNNING, "n4", 2)
+                    : row(2, JobRow.ENDED, "n9", 1);
         }
 
         @Override
@@ -99,7 +104,7 @@ class OrderLeaderTest {
         @Override
         public JsonElement ask(String node, JobRequest request) throws OperatorException {
             requests.add(request.getClass().getSimpleName() + " " + node);
-            if (node.equals("n9")) {
+            if (node.equals("n8") || node.equals("n9")) {
                 throw new OperatorException(Jobs.BUSY_CODE, "has just moved or ended");
             }
             if (request instanceof JobRequest.CancelHandover) {
@@ -162,6 +167,13 @@ class OrderLeaderTest {
     void signalToleratesAPartThatEndsWithTheFirstPart() throws OperatorException {
         further.set(1, row(2, JobRow.RUNNING, "n9", 1));
         assertEquals(3, lead(KILL));
+    }
+
+    @Test
+    void signalFollowsAPartWhoseLastHomeIsOff() throws OperatorException {
+        further.set(1, row(2, JobRow.RUNNING, "n8", 1));
+        assertEquals(4, lead(KILL));
+        assertTrue(requests.contains("Kill n4"), requests::toString);
     }
 
     @Test

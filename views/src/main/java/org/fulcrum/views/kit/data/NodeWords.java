@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 
 /** Adapts the texts that nodes send to the console. Does not use JavaFX. */
 public final class NodeWords {
     private static final Pattern SIZE = Pattern.compile("\\b([0-9]{1,9}(?:\\.[0-9]{1,3})?) ([kMG])B\\b");
     private static final Pattern NUMBERS = Pattern.compile("[0-9]+");
     private static final Pattern NEXT_FINDING = Pattern.compile("; (?=process [0-9])");
-    private static final Pattern REFUSED = Pattern.compile("^(refused: )+");
 
     private NodeWords() {}
 
@@ -24,9 +24,7 @@ public final class NodeWords {
 
     /** Returns why a move has failed. Sentences that differ only in their numbers become one. */
     public static String cause(String failure) {
-        return String.join(
-                "; ",
-                condensed(List.of(NEXT_FINDING.split(REFUSED.matcher(failure).replaceFirst(""), -1))));
+        return String.join("; ", condensed(List.of(NEXT_FINDING.split(ReasonMarks.withoutRefusal(failure), -1))));
     }
 
     /** Returns the first of all findings that differ only in their numbers, with their count. */

@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.util.List;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 
 /** Describes the protection of a job against crashes. Does not use JavaFX. */
@@ -24,7 +25,7 @@ public final class ProtectionText {
                 : "Checkpoints every "
                         + Formats.millis((double) checkpoints.intervalMillis()).replaceFirst(" 0 \\w+$|\\.0(?= s)", "")
                         + ". ";
-        String problem = NodeWords.of(checkpoints.problem().replaceFirst("^it is unprotected: ", ""));
+        String problem = NodeWords.of(ReasonMarks.causeIn(checkpoints.problem()));
         return interval
                 + checkpoints
                         .latest()
