@@ -1,12 +1,10 @@
 package org.fulcrum.runtime.jobmanager;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PlainText;
@@ -15,7 +13,6 @@ import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
-import org.fulcrum.runtime.reboot.Emptying;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
@@ -81,41 +78,24 @@ final class DrainRequests {
         return new JobDrainState(ports.self(), isOrdered, moveMillis, lines(all), shortened(drain.warnings()), all);
     }
 
-    /** Returns what a reboot must know about the drain. */
-    Emptying switchOffNeeds(IntFunction<String> userNames) {
-        JobDrainState state = state();
-        List<String> unmanaged = state.ordered() && state.needs().isEmpty() ? unmanaged(userNames) : List.of();
-        return new Emptying(
-                state.ordered(),
-                state.needDetails(),
-                Stream.concat(
-                                state.warnings().stream(),
-                                unmanaged.stream().map(line -> "Fulcrum does not manage " + line))
-                        .toList());
-    }
-
-    /** Returns some of the needs that a drain would not end; none if the node could be emptied. May take seconds. */
-    List<NodeNeed> blockers(boolean hibernates) throws IOException {
-        List<NodeNeed> found = check.lastingNeeds().stream()
-                .filter(need -> !need.underWay() && !need.subject().isEmpty())
-                .toList();
-        if (found.isEmpty()) {
-            found = check.slurm().allocationsWithoutScript(check.registry().running());
-        }
-        return found.isEmpty() ? drain.firstStayingJob(hibernates).stream().toList() : found;
-    }
-
     SwitchOffAnswer switchOffAnswer() {
         return SwitchOffAnswer.of(state().needDetails());
     }
 
-    JobDrainPlan plan(JobDrainOrder order, List<String> rebootOrder) {
-        List<NodeNeed> lasting = order.nohup() ? check.processesWithoutJob() : check.lastingNeeds();
+    SwitchOffCheck check() {
+        return check;
+    }
+
+    JobDrainPlan plan(JobDrainOrder order, List<String> rebootOrder, JobsForReboot jobs) {
+        List<NodeNeed> lasting = new ArrayList<>(order.nohup() ? check.processesWithoutJob() : check.lastingNeeds());
+        jobs.allocationsBesides(lasting).forEach(lasting::add);
         return new JobDrainPlan(
                 ports.self(),
                 drain.plan(order, JobTargets.RebootTurn.of(ports.self(), rebootOrder)),
                 lines(lasting),
-                lasting);
+                lasting,
+                jobs.endSecondsBySubject(),
+                jobs.partners());
     }
 
     private static List<String> lines(List<NodeNeed> all) {

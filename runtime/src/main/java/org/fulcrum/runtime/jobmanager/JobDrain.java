@@ -100,7 +100,7 @@ final class JobDrain {
     /** Reads the order again, because it may have ended since the last observation. */
     private StepResult move(JobStatus status) {
         try {
-            Optional<JobDrainOrder> order = ports.drainOrder().get();
+            Optional<JobDrainOrder> order = ports.drainOrder().get().filter(found -> found.moves(status.id()));
             return order.isEmpty()
                     ? new StepResult.Failed("the drain has ended", true)
                     : move(status.runningJob(), order.get(), DrainRule.shareOfTime(status, controller.snapshot()));
@@ -125,7 +125,7 @@ final class JobDrain {
             return StepResult.DONE;
         }
         mover.transports().apply(job).seekRoom(job, result, JobMover.isTemporary(result));
-        boolean awaitsRoom = !drain.hibernates() && waitOf(job).isPresent();
+        boolean awaitsRoom = DrainRule.awaitsRoom(drain) && waitOf(job).isPresent();
         return new StepResult.Failed(result.describe(), JobMover.isTemporary(result) || awaitsRoom);
     }
 
@@ -250,7 +250,8 @@ final class JobDrain {
                     verdict.estimatedBytes(),
                     verdict.reasons(),
                     verdict.possible() ? millis.applyAsDouble(job, verdict) : verdict.estimatedTotalMillis(),
-                    !verdict.possible() && storing.filter(Verdict::possible).isPresent()));
+                    !verdict.possible() && storing.filter(Verdict::possible).isPresent(),
+                    verdict.estimatedPauseMillis()));
         }
         return steps;
     }

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.jobmanager;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
@@ -90,9 +91,12 @@ record JobRequests(
             case JobRequest.Drain r -> {
                 NodeAvailability availability = drain.order(drainOrder(r.options()), r.reason(), caller.toString());
                 parts.membership().refreshOwnReport();
+                if (r.options().onlyCloses()) { // the next order may already need the drain in Slurm
+                    parts.slurm().watch().awaitRefresh();
+                }
                 yield new ControlMessage.AvailabilityAnswer(id, availability);
             }
-            case JobRequest.DrainPlan r -> json(id, drain.plan(drainOrder(r.options()), r.rebootOrder()));
+            case JobRequest.DrainPlan r -> json(id, drain.plan(drainOrder(r.options()), r.rebootOrder(), forReboot()));
             case JobRequest.DrainState _ -> json(id, drain.state());
             case JobRequest.SlurmLimits r ->
                 new ControlMessage.JobControlAnswer(id, parts.slurm().receiveLimits(caller.node(), r.json()));
@@ -112,8 +116,7 @@ record JobRequests(
                 slurm.check(r.slurmId());
                 yield json(id, self);
             }
-            case JobRequest.Reboot r ->
-                json(id, parts.reboots().answer(r, caller, () -> drain.switchOffNeeds(userNames), drain::blockers));
+            case JobRequest.Reboot r -> json(id, parts.reboots().answer(r, caller, forReboot()));
         };
     }
 
@@ -122,6 +125,10 @@ record JobRequests(
                 parts.membership(), viewOf(parts.access().people().forwarded(caller)), "", true);
         Object result = new OrderLeader(site, partTransfers::lead).carryOut(order);
         return result instanceof MoveResult move ? new ControlMessage.MoveEnded(id, move) : forConsole(id, result);
+    }
+
+    private JobsForReboot forReboot() {
+        return new JobsForReboot(self, drain, stored, userNames);
     }
 
     private HomeJobs.Traits traits() {
@@ -168,6 +175,9 @@ record JobRequests(
                 options.deadlineSeconds() > 0
                         ? Optional.of(Instant.now().plusSeconds(options.deadlineSeconds()))
                         : Optional.empty(),
-                options.hibernates());
+                options.hibernates(),
+                Set.of(),
+                options.onlyCloses(),
+                options.keepSeconds());
     }
 }

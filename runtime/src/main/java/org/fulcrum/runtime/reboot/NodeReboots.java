@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
@@ -24,11 +25,16 @@ import org.fulcrum.runtime.member.membership.Membership;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
+import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
+import org.fulcrum.runtime.work.SystemWork;
 import org.jspecify.annotations.Nullable;
 
 /** Answers all requests about rolling reboots on one node. Thread-safe. */
 public final class NodeReboots implements AutoCloseable {
+    /** The answer to the copy of a leader that has a successor. */
+    static final String SUPERSEDED = "another node leads it now";
+
     private static final int MAX_PROBLEMS = 10;
 
     /**
@@ -70,7 +76,7 @@ public final class NodeReboots implements AutoCloseable {
     private final PlanStore store;
     private final RebootRequests requests;
     private final RebootHost host;
-    private volatile Optional<RebootLeader> leader = Optional.empty();
+    private final RebootRoles roles;
     private volatile OptionalLong leaderSilentNanos = OptionalLong.empty();
 
     /** Reads the stored plan. */
@@ -80,20 +86,33 @@ public final class NodeReboots implements AutoCloseable {
         this.config = config;
         store = new PlanStore(config.current().stateDirectory());
         requests = new RebootRequests(membership);
-        host = new RebootHost(membership, config::current, drain, slurm, archive::announceAbsence);
+        boolean mayBeReserved = SlurmController.isInstalled()
+                && store.get()
+                        .filter(plan -> !plan.hasEnded())
+                        .flatMap(plan -> plan.node(self))
+                        .isPresent();
+        host = new RebootHost(
+                membership,
+                config::current,
+                drain,
+                slurm,
+                new TurnReservation(SlurmController.INSTALLED, SystemWork.INSTANCE, self, mayBeReserved),
+                archive::announceAbsence);
+        roles = new RebootRoles(requests, store, this::timeout, this::followEnd);
     }
 
-    /** Continues the reboot that this node leads. */
+    /** Continues this node's part in a reboot. */
     public void start() {
-        store.get()
-                .filter(plan -> plan.leader().equals(self) && !plan.hasEnded())
-                .ifPresent(this::lead);
+        host.watchReservation();
+        roles.follow();
     }
 
-    private void lead(RebootPlan plan) {
-        RebootLeader started = new RebootLeader(requests, store, this::timeout);
-        leader = Optional.of(started);
-        Thread.ofPlatform().daemon().name("rolling reboot").start(() -> started.run(plan));
+    private void followEnd() {
+        if (store.get()
+                .filter(plan -> plan.hasEnded() || !plan.stop().isEmpty())
+                .isPresent()) {
+            host.dropReservation();
+        }
     }
 
     private Duration timeout() {
@@ -106,8 +125,7 @@ public final class NodeReboots implements AutoCloseable {
     }
 
     /** Carries out a request whose caller has the necessary role. Returns the value of the answer. May block. */
-    public Object answer(JobRequest.Reboot request, Caller caller, Supplier<Emptying> emptying, BlockerSearch search)
-            throws OperatorException {
+    public Object answer(JobRequest.Reboot request, Caller caller, RebootJobs jobs) throws OperatorException {
         try {
             return switch (request.step()) {
                 case ORDER -> order(orderIn(request.json()), caller);
@@ -117,9 +135,21 @@ public final class NodeReboots implements AutoCloseable {
                 case COPY ->
                     takeCopy(PackedJson.unpack(request.json(), RebootPlan.class)
                             .orElseThrow(() -> new OperatorException("bad-request", "the plan is damaged")));
-                case PROBE -> host.probe(host.forecast(request.json(), search), emptying.get());
+                case PROBE ->
+                    host.probe(
+                            Probe.Question.named(request.json()),
+                            jobs,
+                            store.get().map(RebootPlan::startedMillis).orElse(Long.MAX_VALUE));
                 case RESTART -> {
-                    host.restart(request.json(), emptying.get());
+                    host.restart(request.json(), jobs.emptying());
+                    yield self;
+                }
+                case RESERVE -> {
+                    host.reserve();
+                    yield self;
+                }
+                case RELEASE -> {
+                    host.releaseRooms(request.json());
                     yield self;
                 }
                 case CHECK -> {
@@ -151,11 +181,19 @@ public final class NodeReboots implements AutoCloseable {
         long startedMillis = Math.max(
                 System.currentTimeMillis(),
                 store.get().map(last -> last.startedMillis() + 1).orElse(0L));
-        RebootPlan plan = store.merge(RebootPlan.of(order, self, caller.name(), startedMillis));
+        List<String> warnings = store.get().stream()
+                .flatMap(last -> last.nodes().stream())
+                .filter(node -> node.stage() == RebootStage.REBOOTING)
+                .map(node -> node.name() + " has not returned from the previous reboot, and stays drained")
+                .toList();
+        RebootPlan first = RebootPlan.of(order, self, caller.name(), startedMillis);
+        RebootPlan plan = store.merge(first.with(first.nodes(), warnings));
         host.reset();
-        String stop = requests.copy(plan, requests.nodes());
+        String stop = requests.copy(plan, requests.nodes()).values().stream()
+                .findFirst()
+                .orElse("");
         boolean isLatest = store.merge(plan.stopped(stop)).isSameAs(plan) && stop.isEmpty();
-        lead(plan);
+        roles.follow();
         if (!isLatest) {
             throw new OperatorException(
                     "not-now", "another rolling reboot was ordered at the same time; see `fulcrum reboot --status`");
@@ -165,10 +203,11 @@ public final class NodeReboots implements AutoCloseable {
 
     private List<String> problems(RebootOrder order) throws IOException {
         Status last = status(true);
-        if (last.plan != null && last.state.equals(Status.RUNNING)) {
+        if (last.plan != null && last.state.equals(Status.RUNNING) && !onlyAwaitsAbsentNodes(last.plan)) {
             return List.of("the rolling reboot of " + last.plan.by() + " has not ended; see `fulcrum reboot --status`");
         }
-        Map<String, Probe> probes = requests.probe(order.nodes(), "");
+        Map<String, Probe> probes = requests.probe(
+                order.nodes().stream().collect(Collectors.toMap(node -> node, _ -> Probe.Question.NONE)));
         List<String> problems = new ArrayList<>();
         for (String node : order.nodes()) {
             Probe probe = probes.get(node);
@@ -188,13 +227,30 @@ public final class NodeReboots implements AutoCloseable {
                         .toList();
     }
 
+    /** A node that may never return from its reboot must not lock out the next order. */
+    private boolean onlyAwaitsAbsentNodes(RebootPlan plan) {
+        Set<String> present = requests.nodes();
+        return !plan.stop().isEmpty()
+                && plan.nodes().stream()
+                        .allMatch(node -> node.stage().isFinal()
+                                || node.stage() == RebootStage.REBOOTING && !present.contains(node.name()));
+    }
+
     private String takeCopy(RebootPlan plan) throws IOException {
         if (store.get().filter(plan::isSameAs).isEmpty()) {
             host.reset();
         }
         leaderSilentNanos = OptionalLong.empty();
         RebootPlan latest = store.merge(plan);
-        return latest.isSameAs(plan) ? latest.stop() : "a later order has replaced it";
+        if (!latest.isSameAs(plan)) {
+            return "a later order has replaced it";
+        }
+        if (plan.isSupersededBy(latest)) {
+            return SUPERSEDED;
+        }
+        followEnd();
+        roles.follow();
+        return latest.stop();
     }
 
     /** With {@code asksLeader}, the copy of this node counts only if the leader does not answer. */
@@ -220,7 +276,9 @@ public final class NodeReboots implements AutoCloseable {
                         plan.leader() + " leads this reboot, and has not answered for "
                                 + timeout().toSeconds() + " s",
                         plan)
-                : statusOf(plan, plan.leader() + " leads this reboot, and continues it when it answers again");
+                : statusOf(
+                        plan,
+                        plan.leader() + " leads this reboot, and does not answer; another node takes over if it can");
     }
 
     /** The leader answers with what it has, so a request never goes round. */
@@ -246,22 +304,31 @@ public final class NodeReboots implements AutoCloseable {
                 : new Status(status.state, status.note, status.plan.withoutDetails());
     }
 
-    /** If the leader does not answer, it gets the cancellation with the answer to its next copy. */
+    /** If the leader does not answer, this node takes over, and opens the nodes again. */
     private Status cancel(Caller caller, boolean asksLeader) throws OperatorException, IOException {
         Status status = status(asksLeader);
         if (status.plan == null || status.plan.hasEnded()) {
             throw new OperatorException("not-now", "no rolling reboot is in progress");
         }
-        RebootPlan plan = store.merge(status.plan.stopped("cancelled by " + caller));
+        String cause = "cancelled by " + caller;
+        RebootPlan plan = store.merge(status.plan.stopped(cause));
         if (asksLeader && !plan.leader().equals(self)) {
-            plan = store.merge(
-                    askLeader(plan, JobRequest.Reboot.Step.CANCEL, caller).orElse(plan));
+            Optional<RebootPlan> answer = askLeader(plan, JobRequest.Reboot.Step.CANCEL, caller);
+            if (answer.isPresent()) {
+                return statusOf(store.merge(answer.get()), "");
+            }
+            boolean unusedIsOrphaned = roles.collectCopies();
+            if (store.get()
+                    .filter(latest -> latest.isSameAs(plan) && !latest.hasEnded())
+                    .isPresent()) {
+                roles.takeOver(cause);
+            }
         }
-        return statusOf(plan, status.note);
+        return statusOf(store.get().orElse(plan), "");
     }
 
     @Override
     public void close() {
-        leader.ifPresent(RebootLeader::stop);
+        roles.close();
     }
 }

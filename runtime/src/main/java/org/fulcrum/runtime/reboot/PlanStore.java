@@ -2,7 +2,6 @@ package org.fulcrum.runtime.reboot;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -51,30 +50,27 @@ final class PlanStore {
     }
 
     /**
-     * Takes a plan unless a later one is known, and returns the latest. A cancellation stays, even if the plan does not
-     * have it. Only a change that a new runtime needs goes to the disk.
+     * Takes a plan unless a later one is known, and returns the latest. A cancellation stays, even if a plan of the
+     * same leader does not have it. Only a change that a new runtime needs goes to the disk.
      */
     synchronized RebootPlan merge(RebootPlan other) throws IOException {
         RebootPlan known = plan.orElse(other);
         RebootPlan next;
-        if (known.isSameAs(other)) {
-            next = (other.version() >= known.version() ? other : known)
+        if (known.isSameAs(other) && known.isSupersededBy(other)) {
+            next = other.withWarningsOf(known);
+        } else if (known.isSameAs(other) && other.isSupersededBy(known)) {
+            next = known;
+        } else if (known.isSameAs(other)) {
+            next = (other.version() >= known.version() ? other.withWarningsOf(known) : known)
                     .stopped(known.stop())
                     .stopped(other.stop());
         } else {
             next = other.startedMillis() >= known.startedMillis() ? other : known;
         }
-        if (plan.isEmpty() || !essenceOf(next).equals(essenceOf(known))) {
+        if (plan.isEmpty() || !next.essence().equals(known.essence())) {
             files.store(NAME, next);
         }
         set(next);
         return next;
-    }
-
-    private static List<?> essenceOf(RebootPlan plan) {
-        return List.of(
-                plan.startedMillis(),
-                plan.stop(),
-                plan.nodes().stream().map(node -> node.stage() + node.boot()).toList());
     }
 }

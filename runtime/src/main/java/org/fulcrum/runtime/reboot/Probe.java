@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.reboot;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param checkOutput the end of what a check that has failed has printed
  * @param forecast null unless the leader has asked for it, and for a node of release 0.3
  * @param isOutsideSlurm false also for a node of release 0.3
+ * @param partners the other nodes of the node's multi-node jobs
+ * @param storedJobs null unless the leader has asked for them, and for a node of release 0.3
  */
 record Probe(
         String boot,
@@ -30,19 +34,44 @@ record Probe(
         Check check,
         String checkOutput,
         @Nullable Forecast forecast,
-        boolean isOutsideSlurm) {
-    /** The texts of the requests that ask for a forecast, without and with {@code --hibernate}. */
-    static final String FOR_MOVING = "move";
+        boolean isOutsideSlurm,
+        List<String> partners,
+        @Nullable StoredJobs storedJobs) {
+    Probe {
+        partners = Objects.requireNonNullElse(partners, List.of());
+    }
 
-    static final String FOR_STORING = "hibernate";
+    /** What the leader wants to know besides the state. A node of release 0.3 ignores this. */
+    enum Question {
+        NONE,
+        BLOCKERS_OF_MOVING,
+        BLOCKERS_OF_STORING,
+        STORED_JOBS;
+
+        static Question named(String name) {
+            return Stream.of(values())
+                    .filter(question -> question.name().equals(name))
+                    .findFirst()
+                    .orElse(NONE);
+        }
+    }
 
     /**
-     * The result of a {@link BlockerSearch}.
+     * The needs that a drain would not end.
      *
      * @param isKnown false until the search has ended
-     * @param storesJobs whether the present drain has {@code --hibernate}
+     * @param endSeconds when the blockers reach their time limits, since 1970; 0 if that is unknown
+     * @param isReserved whether Slurm starts no job on the node that would end after the blockers
+     * @param holdsJobs whether the present drain only closes the node
      */
-    record Forecast(boolean isKnown, List<NodeNeed> blockers, boolean storesJobs) {}
+    record Forecast(boolean isKnown, List<NodeNeed> blockers, long endSeconds, boolean isReserved, boolean holdsJobs) {}
+
+    /**
+     * The jobs that the drain has stored, and that do not run again yet.
+     *
+     * @param canReturn false if the node stays out of service
+     */
+    record StoredJobs(boolean isKnown, List<NodeNeed> jobs, boolean canReturn) {}
 
     List<NodeNeed> blockers() {
         return forecast == null ? List.of() : forecast.blockers;
@@ -57,8 +86,20 @@ record Probe(
         return forecast != null && !forecast.isKnown;
     }
 
-    boolean storesJobs() {
-        return forecast != null && forecast.storesJobs;
+    boolean knowsEndOfBlockers() {
+        return forecast != null && forecast.endSeconds != 0;
+    }
+
+    boolean isReserved() {
+        return forecast != null && forecast.isReserved;
+    }
+
+    boolean holdsJobs() {
+        return forecast != null && forecast.holdsJobs;
+    }
+
+    boolean staysOutOfService() {
+        return storedJobs != null && !storedJobs.canReturn;
     }
 
     /** The states of {@code reboot.check} in this runtime. */

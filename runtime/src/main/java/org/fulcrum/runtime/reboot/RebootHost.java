@@ -7,32 +7,33 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.member.config.ConfiguredCommand;
 import org.fulcrum.runtime.member.config.NodeConfig;
 import org.fulcrum.runtime.member.membership.Membership;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.scheduling.NodeDrain;
-import org.fulcrum.runtime.slurm.LatestAnswer;
-import org.fulcrum.runtime.slurm.Recent;
 import org.fulcrum.runtime.slurm.SlurmController;
-import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
+import org.fulcrum.runtime.slurm.requeue.KeptRooms;
 import org.fulcrum.runtime.work.SystemWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the two programs of this node's configuration for a rolling reboot. Thread-safe. */
+/** Reports the state of this node to the leader of a rolling reboot, and carries out its orders. Thread-safe. */
 final class RebootHost {
     private static final Logger LOG = LoggerFactory.getLogger(RebootHost.class);
 
@@ -44,10 +45,8 @@ final class RebootHost {
     /** The farewell gets this time to leave the machine. */
     private static final long FAREWELL_NANOS = 500_000_000;
 
-    private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(20);
-
-    /** A probe waits this long for the search. */
-    private static final Duration SEARCH_TIMEOUT = Duration.ofMillis(300);
+    /** A node removes its reservation if no leader has asked for its state for this time. */
+    private static final Duration RESERVATION_LEASE = Duration.ofMinutes(5);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
@@ -57,8 +56,10 @@ final class RebootHost {
     private final SlurmWatch slurm;
     private final Runnable beforeFarewell;
     private final String boot = ProcFs.currentBoot();
-    private final Recent<List<SlurmJob>> slurmJobs;
-    private final Map<Boolean, LatestAnswer<List<NodeNeed>>> searches = new ConcurrentHashMap<>();
+    private final NodeOutlook outlook = new NodeOutlook();
+    private final TurnReservation reservation;
+    private final AtomicBoolean isWatching = new AtomicBoolean();
+    private volatile long probedNanos = System.nanoTime();
     private volatile boolean isRestarting;
     private volatile String failure = "";
     private volatile Probe.Check check = Probe.Check.NOT_RUN;
@@ -69,88 +70,144 @@ final class RebootHost {
             Supplier<NodeConfig> config,
             NodeDrain drain,
             SlurmWatch slurm,
+            TurnReservation reservation,
             Runnable beforeFarewell) {
+        this.reservation = reservation;
         this.beforeFarewell = beforeFarewell;
         this.membership = membership;
         this.config = config;
         this.drain = drain;
         this.slurm = slurm;
-        slurmJobs = new Recent<>(
-                () -> SlurmController.INSTALLED.jobs("--nodelist=" + SlurmController.slurmName(membership.name())));
     }
 
     /** Forgets the results for an earlier plan. */
     void reset() {
-        searches.clear();
+        outlook.reset();
+        dropReservation();
         failure = "";
         check = Probe.Check.NOT_RUN;
     }
 
-    /** Returns the forecast that the text of a request asks for. */
-    Optional<Probe.Forecast> forecast(String request, BlockerSearch search) {
-        if (request.isEmpty()) {
-            return Optional.empty();
-        }
-        Optional<List<NodeNeed>> blockers = searches.computeIfAbsent(
-                        request.equals(Probe.FOR_STORING),
-                        hibernates -> new LatestAnswer<>(
-                                SystemWork.INSTANCE,
-                                "reboot forecast",
-                                () -> search.find(hibernates).stream()
-                                        .limit(MAX_REPORTED)
-                                        .toList(),
-                                SEARCH_INTERVAL,
-                                System::nanoTime))
-                .get(SEARCH_TIMEOUT);
-        return Optional.of(new Probe.Forecast(
-                blockers.isPresent(),
-                blockers.orElse(List.of()),
-                drain.jobOrder().filter(JobDrainOrder::hibernates).isPresent()));
-    }
-
-    Probe probe(Optional<Probe.Forecast> forecast, Emptying emptying) {
+    /** {@code startedMillis} is the start of the reboot. */
+    Probe probe(Probe.Question question, RebootJobs jobs, long startedMillis) {
+        probedNanos = System.nanoTime();
+        Probe.Forecast forecast =
+                question == Probe.Question.BLOCKERS_OF_MOVING || question == Probe.Question.BLOCKERS_OF_STORING
+                        ? forecast(outlook.blockers(question, jobs))
+                        : null;
+        Emptying emptying = jobs.emptying();
+        List<NodeNeed> stuck = emptying.needs().stream()
+                .filter(need -> emptying.isOrdered()
+                        && !need.underWay()
+                        && !need.subject().isEmpty())
+                .toList();
+        long endSeconds = forecast == null || forecast.blockers().isEmpty()
+                ? NodeOutlook.withEnd(stuck, jobs).endSeconds()
+                : forecast.endSeconds();
         NodeAvailability own = drain.availability();
-        boolean isStuck = forecast.filter(found -> !found.blockers().isEmpty()).isPresent()
-                || emptying.isOrdered()
-                        && emptying.needs().stream()
-                                .anyMatch(need ->
-                                        !need.underWay() && !need.subject().isEmpty());
-        Emptying shortened = new Emptying(
-                emptying.isOrdered(),
-                emptying.needs().stream()
-                        .sorted(Comparator.comparing(need -> !need.underWay()))
-                        .toList(),
-                emptying.warnings().stream().limit(MAX_REPORTED).toList());
         return new Probe(
                 boot,
                 !config.get().reboot().command().isEmpty(),
                 config.get().checkpointDirectory().isPresent(),
                 own.orderedBy().equals(SlurmWatch.SLURM) ? NodeAvailability.State.OPEN : own.state(),
                 own.reason(),
-                shortened,
-                isStuck ? lastEnd() : "",
+                new Emptying(
+                        emptying.isOrdered(),
+                        emptying.needs().stream()
+                                .sorted(Comparator.comparing(need -> !need.underWay()))
+                                .toList(),
+                        emptying.warnings().stream().limit(MAX_REPORTED).toList()),
+                endSeconds == 0
+                        ? ""
+                        : TIME.format(Instant.ofEpochSecond(endSeconds).atZone(ZoneId.systemDefault())),
                 isRestarting,
                 failure,
                 notReady(),
                 check,
                 checkOutput,
-                forecast.orElse(null),
-                !slurm.isPresent());
+                forecast,
+                !slurm.isPresent(),
+                jobs.partners(),
+                question == Probe.Question.STORED_JOBS ? storedJobs(outlook.storedSince(startedMillis, jobs)) : null);
     }
 
-    private String lastEnd() {
+    private Probe.Forecast forecast(Optional<NodeOutlook.Found> blockers) {
+        long endSeconds = blockers.map(NodeOutlook.Found::endSeconds).orElse(0L);
+        return new Probe.Forecast(
+                blockers.isPresent(),
+                blockers.map(NodeOutlook.Found::needs).orElse(List.of()),
+                endSeconds,
+                reservation.fits(endSeconds),
+                drain.jobOrder().filter(JobDrainOrder::onlyCloses).isPresent());
+    }
+
+    private Probe.StoredJobs storedJobs(Optional<NodeOutlook.Found> stored) {
+        return new Probe.StoredJobs(
+                stored.isPresent(),
+                stored.map(NodeOutlook.Found::needs).orElse(List.of()),
+                drain.availability().isOpen()
+                        && slurm.node().filter(SlurmNode::staysClosed).isEmpty());
+    }
+
+    /** Reserves this node from the end of the blockers that the last probe has reported. */
+    void reserve() throws OperatorException {
+        long endSeconds = outlook.endOfBlockersSeconds();
         try {
-            List<Long> ends = slurm.isPresent()
-                    ? slurmJobs.get(Duration.ofSeconds(30)).stream()
-                            .map(job -> job.times().endSeconds())
-                            .sorted()
-                            .toList()
-                    : List.of();
-            return ends.isEmpty() || ends.getFirst() == 0
-                    ? ""
-                    : TIME.format(Instant.ofEpochSecond(ends.getLast()).atZone(ZoneId.systemDefault()));
-        } catch (IOException silent) {
-            return "";
+            if (endSeconds != 0 && !reservation.fits(endSeconds)) {
+                watchReservation();
+                reservation.set(endSeconds);
+            }
+        } catch (IOException e) {
+            throw new OperatorException(
+                    Obstacle.SLURM.code(), "cannot reserve the node for its turn: " + Failures.describe(e));
+        }
+    }
+
+    /** Removes the reservation in the background. After a failure, its timer does that. */
+    void dropReservation() {
+        if (reservation.mayExist()) {
+            SystemWork.INSTANCE.schedule(Duration.ZERO, this::removeReservation);
+        }
+    }
+
+    private void removeReservation() {
+        try {
+            reservation.remove();
+        } catch (IOException e) {
+            LOG.debug("the reservation stays for now", e);
+        }
+    }
+
+    /** Starts the timer that removes a reservation which no leader needs any more. */
+    void watchReservation() {
+        if (isWatching.compareAndSet(false, true)) {
+            SystemWork.INSTANCE.schedule(RESERVATION_LEASE.dividedBy(5), () -> {
+                if (System.nanoTime() - probedNanos > RESERVATION_LEASE.toNanos()) {
+                    removeReservation();
+                }
+                isWatching.set(false);
+                if (reservation.mayExist()) {
+                    watchReservation();
+                }
+            });
+        }
+    }
+
+    /** Lets the stored jobs start elsewhere that wait for a node, or for any closed node if the name is empty. */
+    void releaseRooms(String node) throws OperatorException {
+        try {
+            if (SlurmController.isInstalled()) {
+                new KeptRooms(SlurmController.INSTALLED)
+                        .release(
+                                node.isEmpty()
+                                        ? SlurmController.INSTALLED.nodes().stream()
+                                                .filter(found -> found.isClosed() || !found.responds())
+                                                .map(SlurmNode::name)
+                                                .collect(Collectors.toSet())
+                                        : Set.of(SlurmController.slurmName(node)));
+            }
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
         }
     }
 
@@ -188,6 +245,7 @@ final class RebootHost {
     /** The node says farewell first, so that it does not count as dead even if the command cuts the power. */
     private void runCommand(NodeConfig.RebootRules rules) {
         LOG.info(LogEvent.REBOOT_STEP, "running reboot.command");
+        removeReservation();
         beforeFarewell.run();
         LockSupport.parkNanos(NOTICE_NANOS);
         membership.setAbsent(true);

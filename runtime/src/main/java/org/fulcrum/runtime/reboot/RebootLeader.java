@@ -2,7 +2,7 @@ package org.fulcrum.runtime.reboot;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -29,14 +29,17 @@ final class RebootLeader {
 
     private final RebootRequests requests;
     private final PlanStore store;
+    private final RebootPlan first;
     private final Supplier<Duration> timeout;
     private final long startNanos = System.nanoTime();
     private final Set<String> informed = new HashSet<>();
+    private List<?> essenceAtStandbys = List.of();
     private volatile boolean isStopped;
 
-    RebootLeader(RebootRequests requests, PlanStore store, Supplier<Duration> timeout) {
+    RebootLeader(RebootRequests requests, PlanStore store, RebootPlan first, Supplier<Duration> timeout) {
         this.requests = requests;
         this.store = store;
+        this.first = first;
         this.timeout = timeout;
     }
 
@@ -45,10 +48,17 @@ final class RebootLeader {
         isStopped = true;
     }
 
-    /** Returns when a plan has ended, or another one has replaced it. */
-    void run(RebootPlan first) {
+    /** Returns whether a plan has the order and the term of this leader. */
+    boolean leads(RebootPlan plan) {
+        return first.isSameAs(plan)
+                && plan.term() == first.term()
+                && plan.leader().equals(first.leader());
+    }
+
+    /** Returns when the plan has ended, or another plan or leader has replaced it. */
+    void run() {
         while (!isStopped) {
-            Optional<RebootPlan> plan = store.get().filter(first::isSameAs);
+            Optional<RebootPlan> plan = store.get().filter(this::leads);
             if (plan.isEmpty()) {
                 return;
             }
@@ -75,67 +85,96 @@ final class RebootLeader {
                 "the rolling reboot has ended: {} of {} nodes are done",
                 plan.count(RebootStage.DONE),
                 plan.nodes().size());
-        String unusedStop = requests.copy(plan, requests.nodes());
+        Map<String, String> unusedAnswers = requests.copy(plan, requests.nodes());
     }
 
     private void step(RebootPlan before) throws IOException {
-        // Another node may have taken a cancellation while this node was off.
-        List<String> strangers = requests.nodes().stream().filter(informed::add).toList();
-        RebootPlan plan = store.merge(before.stopped(requests.copy(before, strangers)));
-        List<String> searching = RebootSteps.toForecast(plan);
-        Map<String, Probe> probes =
-                new HashMap<>(requests.probe(searching, plan.hibernates() ? Probe.FOR_STORING : Probe.FOR_MOVING));
-        probes.putAll(requests.probe(
-                RebootSteps.toProbe(plan).stream()
-                        .filter(name -> !searching.contains(name))
-                        .toList(),
-                ""));
-        Duration limit = System.nanoTime() - startNanos < JOIN_NANOS
-                        && plan.nodes().stream().anyMatch(this::isOwnReboot)
-                ? Duration.ofDays(1)
-                : timeout.get();
-        RebootSteps.Turn turn = RebootSteps.next(plan, probes, System.currentTimeMillis(), limit);
-        plan = update(plan, turn.plan());
+        Set<String> present = requests.nodes();
+        boolean isJoining = System.nanoTime() - startNanos < JOIN_NANOS;
+        if (isJoining
+                && !before.standbys().isEmpty()
+                && before.standbys().stream().noneMatch(present::contains)) {
+            return; // a standby may have taken over while this node was off
+        }
+        informed.retainAll(present);
+        RebootPlan plan = inform(before, present.stream().filter(informed::add).toList());
+        if (!leads(plan)) {
+            return;
+        }
+        Duration limit =
+                isJoining && plan.nodes().stream().anyMatch(this::isOwnReboot) ? Duration.ofDays(1) : timeout.get();
+        RebootSteps.Turn turn = RebootSteps.next(
+                isJoining ? withoutSilence(plan) : plan,
+                requests.probe(RebootSteps.toProbe(plan)),
+                System.currentTimeMillis(),
+                limit);
+        plan = update(plan, Succession.withStandbys(turn.plan(), requests.possibleLeaders()));
+        if (!essenceAtStandbys.equals(plan.essence())) {
+            essenceAtStandbys = plan.essence();
+            plan = inform(plan, plan.standbys());
+        }
         for (RebootSteps.Order order : turn.orders()) {
             if (order.kind() == RebootSteps.Kind.RESTART && isOwnReboot(order.node())) {
-                String unusedStop = requests.copy(plan, requests.nodes());
-            } else if (order.kind() != RebootSteps.Kind.RESTORE) {
-                String unusedStop = requests.copy(plan, List.of(order.node().name()));
+                plan = inform(plan, present);
+            } else if (order.kind() != RebootSteps.Kind.RESTORE && order.kind() != RebootSteps.Kind.RELEASE) {
+                plan = inform(plan, List.of(order.node().name()));
             }
-            plan = update(plan, carryOut(plan, order));
+            if (leads(plan)) {
+                plan = update(plan, plan.with(carryOut(plan, order)));
+            }
         }
+    }
+
+    /** No node is dead only because this daemon was down. */
+    private static RebootPlan withoutSilence(RebootPlan plan) {
+        long now = System.currentTimeMillis();
+        return plan.with(plan.nodes().stream().map(node -> node.seen(now)).toList(), plan.warnings());
+    }
+
+    /** Sends copies, and returns the latest plan. A node may know a cancellation, or a later leader. */
+    private RebootPlan inform(RebootPlan plan, Collection<String> names) throws IOException {
+        RebootPlan latest = plan;
+        for (Map.Entry<String, String> answer : requests.copy(plan, names).entrySet()) {
+            latest = store.merge(
+                    answer.getValue().equals(NodeReboots.SUPERSEDED)
+                            ? requests.planOf(answer.getKey())
+                                    .orElseThrow(() -> new IOException(answer.getKey() + " knows a later leader"))
+                            : plan.stopped(answer.getValue()));
+        }
+        return latest.isSameAs(plan) ? latest : plan;
     }
 
     private boolean isOwnReboot(RebootPlan.Node node) {
         return node.name().equals(requests.membership().name()) && node.stage() != RebootStage.WAITING;
     }
 
-    private RebootPlan carryOut(RebootPlan plan, RebootSteps.Order order) {
+    /** A failed node keeps the cause of its failure. */
+    private RebootPlan.Node carryOut(RebootPlan plan, RebootSteps.Order order) {
         RebootPlan.Node node = order.node();
-        RebootPlan.Node next = requests.order(plan, order)
-                .handle((_, failed) -> failed != null
-                        ? node.with(Failures.describe(
+        return requests.order(plan, order, timeout.get())
+                .handle((_, failed) -> failed == null || node.stage().isFinal()
+                        ? order.next()
+                        : node.with(Failures.describe(
                                 failed instanceof CompletionException && failed.getCause() != null
                                         ? failed.getCause()
-                                        : failed))
-                        : node.stage() == order.next() ? node : node.in(order.next(), System.currentTimeMillis(), ""))
+                                        : failed)))
                 .join();
-        return plan.with(
-                plan.nodes().stream()
-                        .map(other -> other.name().equals(node.name()) ? next : other)
-                        .toList(),
-                plan.warnings());
     }
 
     private RebootPlan update(RebootPlan before, RebootPlan after) throws IOException {
         RebootPlan stored = store.merge(after);
         for (int i = 0; i < after.nodes().size(); i++) {
             RebootPlan.Node node = after.nodes().get(i);
-            if (node.stage() == before.nodes().get(i).stage()) {
+            if (node.stage() == before.nodes().get(i).stage() || !leads(stored)) {
                 continue;
             }
             if (node.stage() == RebootStage.FAILED) {
-                LOG.error(LogEvent.REBOOT_FAILED, "the rolling reboot stops at {}: {}", node.name(), node.detail());
+                LOG.error(
+                        LogEvent.REBOOT_FAILED,
+                        "the rolling reboot {} {}: {}",
+                        node.isDead() ? "leaves out" : "stops at",
+                        node.name(),
+                        node.detail());
             } else {
                 LOG.info(
                         LogEvent.REBOOT_STEP,

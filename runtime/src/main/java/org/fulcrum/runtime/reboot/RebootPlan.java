@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.reboot;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.compat.ReasonMarks;
@@ -11,11 +13,13 @@ import org.fulcrum.runtime.api.reboot.RebootStage;
  * A rolling reboot and its progress. Each node stores the latest one that it knows. The names of the components are
  * keys of {@code fulcrum reboot --json}. Times are in milliseconds since 1970, by the leader's clock.
  *
- * @param leader the node that has taken the order
+ * @param leader the node that has taken the order, or its successor
  * @param by the name of the administrator
  * @param version counts the changes
  * @param stop why no further node is rebooted; empty while the reboot continues
  * @param warnings what jobs may miss at their new homes, and the processes that have ended with their node
+ * @param term counts the changes of the leader
+ * @param standbys the nodes that take over if the leader falls silent, in this order
  */
 public record RebootPlan(
         String leader,
@@ -27,7 +31,16 @@ public record RebootPlan(
         String reason,
         String stop,
         List<Node> nodes,
-        List<String> warnings) {
+        List<String> warnings,
+        int term,
+        List<String> standbys) {
+    /** The boots of more closed nodes would not fit into one copy of the plan. */
+    private static final int MAX_AT_ONCE = 1_000;
+
+    /** A leader of release 0.3 has no standbys. */
+    public RebootPlan {
+        standbys = Objects.requireNonNullElse(standbys, List.of());
+    }
 
     /**
      * One node.
@@ -37,6 +50,8 @@ public record RebootPlan(
      * @param boot identifies the boot before the reboot; empty while the reboot has not closed the node
      * @param before the node's availability before the reboot, which it gets again
      * @param detail what the node waits for, or why it has failed
+     * @param isReopened whether the node has its former availability again
+     * @param isDead whether the node has failed by its silence, and not by its reboot
      */
     public record Node(
             String name,
@@ -46,43 +61,98 @@ public record RebootPlan(
             String boot,
             NodeAvailability.State before,
             String reasonBefore,
-            String detail) {
+            String detail,
+            boolean isReopened,
+            boolean isDead) {
+        static Node untouched(String name, RebootStage stage, long nowMillis, String text) {
+            return new Node(name, stage, nowMillis, nowMillis, "", NodeAvailability.State.OPEN, "", text, false, false);
+        }
+
         Node in(RebootStage next, long nowMillis, String text) {
-            return new Node(name, next, nowMillis, seenMillis, boot, before, reasonBefore, text);
+            return new Node(name, next, nowMillis, seenMillis, boot, before, reasonBefore, text, isReopened, isDead);
         }
 
         Node with(String text) {
             return in(stage, sinceMillis, text);
         }
 
-        /** Returns this node as one that is blocked, but stays in service. */
+        /** Returns this node as one that stays in service, while other nodes go first. */
         Node postponed(long nowMillis, String text) {
-            return new Node(name, RebootStage.BLOCKED, nowMillis, nowMillis, "", NodeAvailability.State.OPEN, "", text);
+            return untouched(name, RebootStage.BLOCKED, nowMillis, text).seen(seenMillis);
         }
 
         boolean isPostponed() {
-            return stage == RebootStage.BLOCKED && boot.isEmpty();
+            return stage == RebootStage.BLOCKED && !isTouched();
+        }
+
+        /** Returns whether the reboot may have closed the node. */
+        boolean isTouched() {
+            return !boot.isEmpty();
+        }
+
+        /** Returns this node with the state that it has before the reboot closes it. */
+        Node touched(Probe probe) {
+            return isTouched()
+                    ? this
+                    : new Node(
+                            name,
+                            stage,
+                            sinceMillis,
+                            seenMillis,
+                            probe.boot(),
+                            probe.availability(),
+                            probe.reason(),
+                            "",
+                            false,
+                            false);
+        }
+
+        Node reopened(long nowMillis) {
+            return new Node(name, stage, nowMillis, seenMillis, boot, before, reasonBefore, "", true, false);
+        }
+
+        Node dead(long nowMillis, String text) {
+            return new Node(
+                    name,
+                    RebootStage.FAILED,
+                    nowMillis,
+                    seenMillis,
+                    boot,
+                    before,
+                    reasonBefore,
+                    text,
+                    isReopened,
+                    true);
         }
 
         Node seen(long nowMillis) {
-            return new Node(name, stage, sinceMillis, nowMillis, boot, before, reasonBefore, detail);
+            return new Node(
+                    name, stage, sinceMillis, nowMillis, boot, before, reasonBefore, detail, isReopened, isDead);
+        }
+
+        private Node summary() {
+            return stage.isFinal() && stage != RebootStage.FAILED
+                    ? untouched(name, stage, 0, "")
+                    : in(stage, 0, stage == RebootStage.FAILED ? detail : "").seen(0);
         }
     }
 
     static RebootPlan of(RebootOrder order, String leader, String by, long nowMillis) {
         List<Node> nodes = order.nodes().stream()
-                .map(name -> new Node(name, RebootStage.WAITING, 0, 0, "", NodeAvailability.State.OPEN, "", ""))
+                .map(name -> Node.untouched(name, RebootStage.WAITING, 0, ""))
                 .toList();
         return new RebootPlan(
                 leader,
                 by,
                 nowMillis,
                 0,
-                order.atOnce(),
+                Math.min(order.atOnce(), MAX_AT_ONCE),
                 order.hibernates(),
                 ReasonMarks.ofReboot(order.reason()),
                 "",
                 nodes,
+                List.of(),
+                0,
                 List.of());
     }
 
@@ -96,41 +166,107 @@ public record RebootPlan(
         return nodes.stream().filter(node -> node.stage == stage).count();
     }
 
+    /** Returns whether both are states of one order. */
     boolean isSameAs(RebootPlan other) {
-        return leader.equals(other.leader) && startedMillis == other.startedMillis;
+        return startedMillis == other.startedMillis && by.equals(other.by);
+    }
+
+    /** Returns whether the leader of another state of this order has replaced this leader. */
+    boolean isSupersededBy(RebootPlan other) {
+        return other.term != term ? other.term > term : other.leader.compareTo(leader) < 0;
+    }
+
+    Optional<Node> node(String name) {
+        return nodes.stream().filter(node -> node.name.equals(name)).findFirst();
     }
 
     RebootPlan with(List<Node> next, List<String> nextWarnings) {
         return new RebootPlan(
-                leader, by, startedMillis, version + 1, atOnce, hibernates, reason, stop, next, nextWarnings);
+                leader,
+                by,
+                startedMillis,
+                version + 1,
+                atOnce,
+                hibernates,
+                reason,
+                stop,
+                next,
+                nextWarnings,
+                term,
+                standbys);
+    }
+
+    RebootPlan with(Node changed) {
+        return with(
+                nodes.stream()
+                        .map(node -> node.name.equals(changed.name) ? changed : node)
+                        .toList(),
+                warnings);
+    }
+
+    RebootPlan ledBy(String nextLeader, int nextTerm, List<String> nextStandbys) {
+        return new RebootPlan(
+                nextLeader,
+                by,
+                startedMillis,
+                version,
+                atOnce,
+                hibernates,
+                reason,
+                stop,
+                nodes,
+                warnings,
+                nextTerm,
+                nextStandbys);
     }
 
     /** The first cause counts. */
     RebootPlan stopped(String cause) {
         return stop.isEmpty()
-                ? new RebootPlan(leader, by, startedMillis, version, atOnce, hibernates, reason, cause, nodes, warnings)
+                ? new RebootPlan(
+                        leader,
+                        by,
+                        startedMillis,
+                        version,
+                        atOnce,
+                        hibernates,
+                        reason,
+                        cause,
+                        nodes,
+                        warnings,
+                        term,
+                        standbys)
                 : this;
     }
 
-    /** Returns the part of the plan that other nodes need: the stages, and the causes of failures. */
+    /** Returns the part of the plan that a successor needs. It has no times, and only the details of failures. */
     RebootPlan summary() {
-        return reduced(node -> new Node(
-                node.name,
-                node.stage,
-                0,
-                0,
-                "",
-                NodeAvailability.State.OPEN,
-                "",
-                node.stage == RebootStage.FAILED ? node.detail : ""));
+        return reduced(Node::summary, List.of());
     }
 
     /** Returns the plan without the texts that may name the files of users. */
     RebootPlan withoutDetails() {
-        return reduced(node -> node.with(""));
+        return reduced(node -> node.with(""), List.of());
     }
 
-    private RebootPlan reduced(UnaryOperator<Node> reduce) {
+    /** Returns this plan with the warnings that a summary has left out. */
+    RebootPlan withWarningsOf(RebootPlan earlier) {
+        return warnings.isEmpty() ? reduced(node -> node, earlier.warnings) : this;
+    }
+
+    /** Returns what a successor or a new daemon must know. */
+    List<?> essence() {
+        return List.of(
+                startedMillis,
+                leader,
+                standbys,
+                stop,
+                nodes.stream()
+                        .map(node -> node.stage + node.boot + node.isReopened)
+                        .toList());
+    }
+
+    private RebootPlan reduced(UnaryOperator<Node> reduce, List<String> nextWarnings) {
         return new RebootPlan(
                 leader,
                 by,
@@ -141,6 +277,8 @@ public record RebootPlan(
                 reason,
                 stop,
                 nodes.stream().map(reduce).toList(),
-                List.of());
+                nextWarnings,
+                term,
+                standbys);
     }
 }

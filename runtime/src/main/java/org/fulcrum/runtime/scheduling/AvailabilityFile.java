@@ -87,7 +87,13 @@ public final class AvailabilityFile {
                             lines.get("freed")
                                     .map(list -> Set.copyOf(
                                             List.of(list.value().strip().split(",", -1))))
-                                    .orElse(Set.of())));
+                                    .orElse(Set.of()),
+                            lines.get("only.closes").isPresent(),
+                            lines.get("keep.seconds")
+                                    .map(line -> line.value().strip())
+                                    .filter(number -> number.matches("[0-9]{1,9}"))
+                                    .map(Integer::parseInt)
+                                    .orElse(0)));
         } catch (InvalidFileException unreadable) {
             return Optional.empty();
         }
@@ -99,6 +105,10 @@ public final class AvailabilityFile {
         jobs.ifPresent(order -> properties.setProperty("jobs", order.nohup() ? "nohup" : "yes"));
         jobs.flatMap(JobDrainOrder::deadline).ifPresent(time -> properties.setProperty("deadline", time.toString()));
         jobs.filter(JobDrainOrder::hibernates).ifPresent(_ -> properties.setProperty("hibernate", "yes"));
+        jobs.filter(JobDrainOrder::onlyCloses).ifPresent(_ -> properties.setProperty("only.closes", "yes"));
+        jobs.map(JobDrainOrder::keepSeconds)
+                .filter(seconds -> seconds > 0)
+                .ifPresent(seconds -> properties.setProperty("keep.seconds", seconds.toString()));
         jobs.map(JobDrainOrder::freed)
                 .filter(freed -> !freed.isEmpty())
                 .ifPresent(freed -> properties.setProperty("freed", String.join(",", freed)));

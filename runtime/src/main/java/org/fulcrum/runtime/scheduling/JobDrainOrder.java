@@ -14,8 +14,16 @@ import org.fulcrum.runtime.api.OperatorException;
  * @param deadline time at which the machine will be switched off
  * @param hibernates stores the jobs for which no node has room
  * @param freed the jobs that an operator has freed singly, by the subjects of their needs
+ * @param onlyCloses closes the node, but moves only the freed jobs
+ * @param keepSeconds max time for which a stored Slurm job keeps its nodes; 0 if the node may stay closed
  */
-public record JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean hibernates, Set<String> freed) {
+public record JobDrainOrder(
+        boolean nohup,
+        Optional<Instant> deadline,
+        boolean hibernates,
+        Set<String> freed,
+        boolean onlyCloses,
+        int keepSeconds) {
     private static final int MAX_FREED = 4096;
     private static final Pattern SUBJECT = Pattern.compile("[^\\s,]{1,100}");
 
@@ -26,12 +34,17 @@ public record JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean h
 
     /** Creates an order that frees no single job. */
     public JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean hibernates) {
-        this(nohup, deadline, hibernates, Set.of());
+        this(nohup, deadline, hibernates, Set.of(), false, 0);
     }
 
     /** Returns whether a job may lose its terminal and its pipes. */
     public boolean frees(String subject) {
         return nohup || freed.contains(subject);
+    }
+
+    /** Returns whether a job must leave now. */
+    public boolean moves(String jobId) {
+        return !onlyCloses || frees(jobId);
     }
 
     JobDrainOrder withFreed(String subject) throws OperatorException {
@@ -45,6 +58,6 @@ public record JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean h
         }
         Set<String> more = new HashSet<>(freed);
         more.add(subject);
-        return new JobDrainOrder(nohup, deadline, hibernates, more);
+        return new JobDrainOrder(nohup, deadline, hibernates, more, onlyCloses, keepSeconds);
     }
 }

@@ -271,6 +271,20 @@ public final class SlurmController {
         link.run(words);
     }
 
+    /** Keeps Slurm from starting jobs on a node that would run between two times. Running jobs stay. */
+    public void reserveLater(String name, String node, long secondsFromNow, long minutes) throws IOException {
+        run(
+                "scontrol",
+                "create",
+                "reservation",
+                "ReservationName=" + name,
+                "Nodes=" + slurmName(node),
+                "Users=0",
+                "StartTime=now+" + secondsFromNow,
+                "Duration=" + minutes,
+                "Flags=IGNORE_JOBS,OVERLAP");
+    }
+
     /** Removes a reservation if it exists. */
     public void removeReservation(String name) throws IOException {
         Optional<String> unusedOutput =

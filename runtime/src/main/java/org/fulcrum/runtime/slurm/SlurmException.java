@@ -18,6 +18,16 @@ public final class SlurmException extends IOException {
         return REFUSAL.matcher(String.valueOf(getMessage())).find();
     }
 
+    /** Returns whether the command has named a reservation that does not exist. */
+    public boolean lacksReservation() {
+        return mentions("reservation is invalid");
+    }
+
+    /** Returns whether the controller has not answered. */
+    public boolean isTimeout() {
+        return mentions("timed out") || mentions("Unable to contact");
+    }
+
     boolean mentions(String text) {
         return String.valueOf(getMessage()).contains(text);
     }

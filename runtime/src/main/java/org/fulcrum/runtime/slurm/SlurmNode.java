@@ -108,6 +108,11 @@ public record SlurmNode(
         return isDrained() && reason.contains(OWN_REASON);
     }
 
+    /** Returns whether the node will still be out of service after Fulcrum has ended its own drain. */
+    public boolean staysClosed() {
+        return isClosed() && !isDrainedByFulcrum();
+    }
+
     /** Returns whether Slurm will reboot the machine as soon as the node has no allocation. */
     public boolean awaitsReboot() {
         return states.stream().anyMatch(REBOOT::contains);

@@ -150,6 +150,11 @@ public class ScriptedJobMoves implements JobMoves {
     public PartLauncher parts() {
         return new PartLauncher() {
             @Override
+            public Set<String> homesOf(Job part) {
+                return Set.of();
+            }
+
+            @Override
             public List<String> startScript(
                     Job job, List<String> nodes, JobOwner owner, Function<Job, List<String>> variables)
                     throws IOException {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -48,7 +50,13 @@ class RebootStepsTest {
         private int movableJobs = 2;
         private boolean hasStuckJob;
         private boolean isDrained;
-        private boolean storesJobs;
+        private boolean holdsJobs;
+        private boolean blockerHasLimit;
+        private boolean canReserve = true;
+        private boolean isReserved;
+        private boolean hasStoredJob;
+        private boolean hasReleasedRooms;
+        private List<String> partners = List.of();
         private boolean hasForecast = true;
         private boolean isOutsideSlurm;
         private boolean isHealthy = true;
@@ -60,7 +68,8 @@ class RebootStepsTest {
                 needs.add(new NodeNeed(NodeNeed.Kind.JOB, "j-b", "uses a GPU"));
             }
             return new Probe(
-                    "boot" + boot,
+                    UUID.nameUUIDFromBytes(("boot" + boot).getBytes(StandardCharsets.UTF_8))
+                            .toString(),
                     true,
                     true,
                     NodeAvailability.State.OPEN,
@@ -78,9 +87,18 @@ class RebootStepsTest {
                                     needs.stream()
                                             .filter(need -> !need.underWay())
                                             .toList(),
-                                    storesJobs)
+                                    hasStuckJob && blockerHasLimit ? 1 : 0,
+                                    isReserved,
+                                    holdsJobs)
                             : null,
-                    isOutsideSlurm);
+                    isOutsideSlurm,
+                    partners,
+                    hasForecast
+                            ? new Probe.StoredJobs(
+                                    true,
+                                    hasStoredJob ? List.of(new NodeNeed(NodeNeed.Kind.JOB, "j-c", "waits")) : List.of(),
+                                    true)
+                            : null);
         }
     }
 
@@ -98,9 +116,10 @@ class RebootStepsTest {
             nowMillis += 1000;
             for (Machine machine : machines.values()) {
                 machine.offSeconds = Math.max(0, machine.offSeconds - 1);
-                machine.movableJobs = Math.max(0, machine.movableJobs - (machine.isDrained ? 1 : 0));
+                machine.movableJobs =
+                        Math.max(0, machine.movableJobs - (machine.isDrained && !machine.holdsJobs ? 1 : 0));
             }
-            Map<String, Probe> probes = RebootSteps.toProbe(plan).stream()
+            Map<String, Probe> probes = RebootSteps.toProbe(plan).keySet().stream()
                     .filter(name -> machine(name).offSeconds == 0)
                     .collect(
                             Collectors.toMap(name -> name, name -> machine(name).probe()));
@@ -110,7 +129,9 @@ class RebootStepsTest {
             maxClosed = Math.max(
                     maxClosed,
                     plan.nodes().stream()
-                            .filter(node -> machine(node.name()).isDrained && node.stage() != RebootStage.OPENING)
+                            .filter(node -> machine(node.name()).isDrained
+                                    && node.stage() != RebootStage.OPENING
+                                    && !node.isDead())
                             .count());
         }
     }
@@ -122,10 +143,12 @@ class RebootStepsTest {
     private void carryOut(RebootSteps.Order order) {
         Machine machine = machine(order.node().name());
         switch (order.kind()) {
-            case DRAIN, DRAIN_WITHOUT_STORING -> {
+            case DRAIN, CLOSE -> {
                 machine.isDrained = true;
-                machine.storesJobs = order.kind() == RebootSteps.Kind.DRAIN;
+                machine.holdsJobs = order.kind() == RebootSteps.Kind.CLOSE && machine.hasForecast;
             }
+            case RESERVE -> machine.isReserved = machine.canReserve;
+            case RELEASE -> machine.hasReleasedRooms = true;
             case RESTORE -> machine.isDrained = false;
             case CHECK -> machine.check = machine.isHealthy ? Probe.Check.PASSED : Probe.Check.FAILED;
             case RESTART -> {
@@ -135,13 +158,7 @@ class RebootStepsTest {
                 rebooted.add(order.node().name());
             }
         }
-        plan = plan.with(
-                plan.nodes().stream()
-                        .map(node -> node.name().equals(order.node().name()) && node.stage() != order.next()
-                                ? node.in(order.next(), nowMillis, "")
-                                : node)
-                        .toList(),
-                List.of());
+        plan = plan.with(order.next());
     }
 
     private String stages() {
@@ -156,7 +173,12 @@ class RebootStepsTest {
         plan = start(atOnce, "n1", "n2", "n3", "n4", "n5");
         machines.values().forEach(machine -> machine.hasForecast = random.nextInt(5) > 0);
         machines.values().forEach(machine -> machine.isOutsideSlurm = random.nextBoolean());
+        machines.values().forEach(machine -> machine.blockerHasLimit = random.nextBoolean());
+        machines.values().forEach(machine -> machine.canReserve = random.nextBoolean());
+        machines.values()
+                .forEach(machine -> machine.partners = List.of("n" + random.nextInt(1, 6), "n" + random.nextInt(1, 9)));
         for (int round = 0; round < 4; round++) {
+            plan = random.nextBoolean() ? plan : Succession.takeOver(plan.summary(), "n2", nowMillis);
             machines.values().forEach(machine -> machine.hasStuckJob = random.nextInt(4) > 0);
             run(random.nextInt(60), () -> random.nextInt(3) == 0);
         }
@@ -181,17 +203,97 @@ class RebootStepsTest {
     }
 
     @Test
-    void blockedNodesCloseOneAtATimeAndStoreNoJob() {
+    void blockedNodesCloseOneAtATimeAndKeepTheirJobs() {
         machines.values().forEach(machine -> machine.hasStuckJob = true);
         machine("n3").movableJobs = 999;
         run(600);
         assertEquals(
                 List.of("BLOCKED BLOCKED BLOCKED", 1L, 2), List.of(stages(), maxClosed, machine("n1").movableJobs));
-        assertTrue(machines.values().stream().noneMatch(machine -> machine.storesJobs));
+        assertEquals(999, machine("n3").movableJobs);
 
         machine("n3").hasStuckJob = false;
-        run(5);
-        assertTrue(machine("n3").storesJobs);
+        run(60);
+        assertTrue(machine("n3").movableJobs < 999);
+    }
+
+    @Test
+    void nodeWhoseBlockerHasALimitStaysOpenUntilThatJobEnds() {
+        machine("n1").hasStuckJob = true;
+        machine("n1").blockerHasLimit = true;
+        run(600);
+        assertEquals(
+                List.of("BLOCKED DONE DONE", true, false, 2),
+                List.of(stages(), machine("n1").isReserved, machine("n1").isDrained, machine("n1").movableJobs));
+
+        machine("n1").hasStuckJob = false;
+        run(20);
+        assertEquals("DONE DONE DONE", stages());
+    }
+
+    @Test
+    void blockedNodeClosesIfSlurmRefusesItsReservation() {
+        machine("n1").hasStuckJob = true;
+        machine("n1").blockerHasLimit = true;
+        machine("n1").canReserve = false;
+        run(600);
+        assertTrue(machine("n1").isDrained);
+    }
+
+    @Test
+    void nodeKeepsItsTurnUntilItsStoredJobsRun() {
+        machine("n1").hasStoredJob = true;
+        run(90);
+        assertEquals(List.of("OPENING WAITING WAITING", false), List.of(stages(), machine("n1").isDrained));
+
+        machine("n1").hasStoredJob = false;
+        machine("n2").hasStoredJob = true;
+        run(200);
+        assertEquals(List.of("DONE FAILED SKIPPED", true), List.of(stages(), machine("n2").hasReleasedRooms));
+        assertEquals(
+                "has rebooted, but a job is still stored; job j-c: waits",
+                plan.nodes().get(1).detail());
+    }
+
+    @Test
+    void nodesOfOneJobWaitForTurnsTogether() {
+        plan = start(2, "n1", "n2", "n3", "n4");
+        machine("n2").partners = List.of("n4");
+        machine("n4").partners = List.of("n2");
+        run(3);
+        assertEquals("EMPTYING WAITING WAITING WAITING", stages().replace("REBOOTING", "EMPTYING"));
+        run(100);
+        assertEquals(List.of("n1", "n2", "n4", "n3"), rebooted);
+    }
+
+    @Test
+    void deadNodeDelaysTheOthersOnlyBriefly() {
+        machine("n1").offSeconds = 999;
+        run(50);
+        assertEquals("BLOCKED DONE DONE", stages());
+        run(50);
+        assertEquals(List.of("FAILED DONE DONE", ""), List.of(stages(), plan.stop()));
+    }
+
+    @Test
+    void secondNodeThatDiesInItsDrainStopsTheReboot() {
+        for (String name : List.of("n1", "n2")) {
+            machine(name).movableJobs = 999;
+            while (!machine(name).isDrained) {
+                run(1);
+            }
+            machine(name).offSeconds = 999;
+        }
+        run(100);
+        assertEquals(List.of("FAILED FAILED SKIPPED", true), List.of(stages(), machine("n1").hasReleasedRooms));
+    }
+
+    @Test
+    void cancellationDoesNotWaitForADeadNode() {
+        machine("n1").offSeconds = 999;
+        run(2);
+        plan = plan.stopped("cancelled");
+        run(1);
+        assertEquals("SKIPPED SKIPPED SKIPPED", stages());
     }
 
     @Test
@@ -265,7 +367,12 @@ class RebootStepsTest {
         String[] names = IntStream.range(0, RebootOrder.MAX_NODES)
                 .mapToObj(i -> "rack" + i / 40 + "-node" + i + ".cluster.example.org")
                 .toArray(String[]::new);
-        assertTrue(PackedJson.pack(start(1, names).summary()).length() < WireCodec.MAX_BYTES / 2);
+        plan = start(names.length, names);
+        assertTrue(PackedJson.pack(plan.summary()).length() < WireCodec.MAX_BYTES / 2);
+
+        machines.forEach((name, machine) -> machine.boot = name.hashCode());
+        run(2);
+        assertTrue(PackedJson.pack(plan.summary()).length() < WireCodec.MAX_BYTES - 1024);
     }
 
     @Test

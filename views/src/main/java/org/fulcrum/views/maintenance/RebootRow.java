@@ -32,7 +32,7 @@ record RebootRow(String key, boolean isNode, String name, String text, State sta
             case DONE -> "done";
             case REOPENING -> "opens without a reboot";
             case SKIPPED -> "not rebooted";
-            case FAILED -> "failed, and stays closed";
+            case FAILED -> "failed";
         };
         State state = switch (node.stage()) {
             case WAITING, SKIPPED -> State.WAITING;

@@ -9,15 +9,15 @@ public enum RebootStage {
     /** Jobs are leaving. */
     EMPTYING,
     /**
-     * A job cannot leave. The node stays open while other nodes can reboot. Then it closes, and waits for the job's
-     * end.
+     * A job cannot leave. The node stays open while other nodes can reboot. Then it closes, unless Slurm can reserve it
+     * from the job's end.
      */
     BLOCKED,
     /** The machine reboots. */
     REBOOTING,
     /** The node is back, and checks its health. */
     CHECKING,
-    /** The node is healthy, and gets its former availability. */
+    /** The node is healthy, gets its former availability, and waits until its stored jobs run again. */
     OPENING,
     /** The node was rebooted, and has its former availability. */
     DONE,
@@ -25,7 +25,7 @@ public enum RebootStage {
     REOPENING,
     /** The node was not rebooted, because the reboot has stopped. */
     SKIPPED,
-    /** The node stays closed. */
+    /** The node stays closed, or is dead, or one of its jobs has not resumed. */
     FAILED;
 
     /** Returns whether nothing more happens to the node. */

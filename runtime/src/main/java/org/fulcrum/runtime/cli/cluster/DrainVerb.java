@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -114,7 +113,7 @@ public final class DrainVerb extends StandingVerb {
         Function<String, JobDrainCommand> ofJobs =
                 node -> new JobDrainCommand(this, node, reason, nohup, hibernate, deadlineSeconds);
         if (plan) {
-            return forEach(nodes, node -> jobs ? ofJobs.apply(node).printPlan(List.of()) : plan(local, node));
+            return forEach(nodes, node -> jobs ? ofJobs.apply(node).printPlan() : plan(local, node));
         }
         Map<String, JsonObject> answers = new HashMap<>();
         for (String node : nodes.names()) {

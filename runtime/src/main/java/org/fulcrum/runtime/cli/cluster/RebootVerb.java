@@ -3,13 +3,17 @@ package org.fulcrum.runtime.cli.cluster;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
@@ -17,10 +21,12 @@ import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.cli.job.JobDrainCommand;
 import org.fulcrum.runtime.cli.select.NodeNames;
 import org.fulcrum.runtime.cli.text.CommandException;
+import org.fulcrum.runtime.cli.text.DurationConverter;
 import org.fulcrum.runtime.cli.text.ExitStatus;
 import org.fulcrum.runtime.cli.text.Table;
 import org.fulcrum.runtime.cli.text.Targets;
 import org.fulcrum.runtime.cli.text.Verb;
+import org.fulcrum.runtime.jobmanager.JobDrainPlan;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import org.fulcrum.runtime.reboot.NodeReboots;
@@ -36,10 +42,10 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Each node runs its own reboot.command and reboot.check. The reboot continues without you, and stops at the",
-            "first node that fails its check or does not return. A node whose job cannot leave has its turn last, and",
-            "then waits for that job's end. Requires the role admin; --status requires viewer.",
+            "first node that fails its check or does not return. A node whose job cannot leave works until that job's",
+            "end. The reboot is done when all stored jobs run again. Requires the role admin; --status requires viewer.",
             "",
-            "Exit status: 0 ordered, running or done; 1 refused, cancelled or failed.",
+            "Exit status: 0 ordered, running or done; 1 refused, cancelled, failed, or the plan needs a person.",
             "",
             "Examples:",
             "  fulcrum reboot 'n[1-64]' --plan",
@@ -48,6 +54,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class RebootVerb extends Verb {
     private static final long POLL_NANOS = 500_000_000;
+    private static final Duration USUAL_DOWNTIME = Duration.ofMinutes(5);
 
     @Parameters(
             arity = "0..*",
@@ -71,8 +78,15 @@ public final class RebootVerb extends Verb {
 
     @Option(
             names = {"--plan", "--dry-run"},
-            description = "Show what each node's jobs would do now. Changes nothing.")
+            description = "Show the order, the expected end, and what each job would do now. Changes nothing.")
     private boolean plan;
+
+    @Option(
+            names = "--downtime",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "For --plan: the time that a node needs to reboot (default: 5m).")
+    private @Nullable Duration downtime;
 
     @Option(names = "--wait", description = "Wait for the end. Ctrl-C does not stop the reboot.")
     private boolean wait;
@@ -100,6 +114,9 @@ public final class RebootVerb extends Verb {
         }
         if (lists.isEmpty() && (plan || hibernate || atOnce != null || !reason.isEmpty())) {
             throw CommandException.usage("--plan, --hibernate, --at-once and --reason require nodes");
+        }
+        if (downtime != null && !plan) {
+            throw CommandException.usage("--downtime requires --plan");
         }
         JsonObject request = question(status ? "status" : cancel ? "cancel" : plan ? "preview" : "order");
         if (!lists.isEmpty()) {
@@ -138,14 +155,39 @@ public final class RebootVerb extends Verb {
             return ExitStatus.REFUSED;
         }
         warn("each node's plan assumes that the previous node is idle, and that all others are as they are now");
-        warn("a node with a job that stays has its turn last, and the reboot then waits for the end of that job");
-        return forEach(new Targets(order.nodes(), true), node -> {
-            if (!json()) {
-                out().println(node + ":");
-                out().flush();
+        Function<String, JobDrainCommand> drain = node -> new JobDrainCommand(this, node, reason, false, hibernate, 0);
+        Map<String, JsonObject> answers = new LinkedHashMap<>();
+        for (String node : order.nodes()) {
+            answers.put(node, drain.apply(node).askForPlan(order.nodes()));
+        }
+        RebootPreview preview = new RebootPreview(
+                order,
+                answers.values().stream()
+                        .filter(Verb::isOk)
+                        .map(answer -> JobJson.GSON.fromJson(answer.get("plan"), JobDrainPlan.class))
+                        .toList(),
+                Objects.requireNonNullElse(downtime, USUAL_DOWNTIME),
+                Instant.now());
+        int status = forEach(new Targets(order.nodes(), true), node -> {
+            JsonObject answer = Objects.requireNonNull(answers.get(node));
+            if (isOk(answer)) {
+                answer.getAsJsonObject("plan").add("schedule", preview.json(node));
             }
-            return new JobDrainCommand(this, node, reason, false, hibernate, 0).printPlan(order.nodes());
+            printLines(List.of(node + ":"));
+            return drain.apply(node).printPlan(answer);
         });
+        if (status != ExitStatus.DONE) {
+            return status;
+        }
+        printLines(preview.lines());
+        return preview.finishesUnattended() ? ExitStatus.DONE : ExitStatus.REFUSED;
+    }
+
+    private void printLines(List<String> lines) {
+        if (!json()) {
+            lines.forEach(line -> out().println(PlainText.of(line)));
+            out().flush();
+        }
     }
 
     private static NodeReboots.Status statusIn(JsonObject answer) {
@@ -183,10 +225,8 @@ public final class RebootVerb extends Verb {
         NodeReboots.Status end = statusIn(answer);
         if (json()) {
             print(answer.get("reboot"));
-        } else {
-            lines(end).forEach(line -> out().println(PlainText.of(line)));
-            out().flush();
         }
+        printLines(lines(end));
         return end.state().equals("failed") || end.state().equals("cancelled") && !cancel
                 ? ExitStatus.REFUSED
                 : ExitStatus.DONE;

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.runtime.cli.select.JobFilter;
+import org.fulcrum.runtime.cli.text.CommandException;
 import org.fulcrum.runtime.cli.text.Targets;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.member.socket.LocalClient;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  fulcrum hibernate j-k3v9x2mqa7fd",
-            "  fulcrum hibernate --me --nohup"
+            "  fulcrum hibernate --me --nohup",
+            "  fulcrum hibernate --all"
         })
 public final class HibernateVerb extends MovingVerb {
     @Parameters(
@@ -39,6 +41,11 @@ public final class HibernateVerb extends MovingVerb {
     @Option(names = "--nohup", description = "Free the job from the terminals and pipes of its caller.")
     private boolean nohup;
 
+    @Option(
+            names = "--all",
+            description = "Close all nodes and store all jobs, for a planned power-off. Requires the role operator.")
+    private boolean all;
+
     @Option(names = "--dry-run", description = "Only check whether the jobs could hibernate.")
     private boolean dryRun;
 
@@ -49,6 +56,12 @@ public final class HibernateVerb extends MovingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
+        if (all && (!words.isEmpty() || filter.isSet() || dryRun)) {
+            throw CommandException.usage("--all takes only --nohup; `fulcrum hibernate all --dry-run` checks all jobs");
+        }
+        if (all) {
+            return new PowerOffCommand(this, node).hibernate(nohup);
+        }
         Targets jobs = filter.jobTargets(this, node, words);
         if (dryRun) {
             return new DryRun(this, node, Job.STORAGE, nohup).check(jobs, _ -> true);

@@ -33,14 +33,28 @@ public record JobDrainCommand(
         return ask("job-drain");
     }
 
-    /** Prints the plan for the jobs and the guests, and returns the exit status. {@code rebootOrder} may be empty. */
-    public int printPlan(List<String> rebootOrder) throws IOException {
+    /** Prints the plan for the jobs and the guests, and returns the exit status. */
+    public int printPlan() throws IOException {
+        return printPlan(askForPlan(List.of()));
+    }
+
+    /** Prints an answer of {@link #askForPlan}, and returns the exit status. */
+    public int printPlan(JsonObject answer) throws IOException {
+        if (!Verb.isOk(answer)) {
+            return verb.printRefusal(answer);
+        }
+        print(answer.getAsJsonObject("plan"), JobTables.plan(answer.getAsJsonObject("plan")));
+        return ExitStatus.DONE;
+    }
+
+    /** Returns an answer whose plan has the jobs and the guests, or a refusal. {@code rebootOrder} may be empty. */
+    public JsonObject askForPlan(List<String> rebootOrder) throws IOException {
         JsonObject request = request("job-drain-plan");
         request.add("rebootOrder", JobJson.GSON.toJsonTree(rebootOrder));
         JsonObject jobs = verb.askAgain(request);
         JsonObject programs = Verb.isOk(jobs) ? ask("drain-plan") : jobs;
         if (!Verb.isOk(programs)) {
-            return verb.printRefusal(programs);
+            return programs;
         }
         JsonObject plan = jobs.getAsJsonObject("plan");
         for (String list : List.of("departures", "staying")) {
@@ -50,8 +64,7 @@ public record JobDrainCommand(
                             Tables.text(program.getAsJsonObject(), "process").startsWith(node + ":"));
             plan.add(list, guests);
         }
-        print(plan, JobTables.plan(plan));
-        return ExitStatus.DONE;
+        return jobs;
     }
 
     /**
@@ -152,7 +165,7 @@ public record JobDrainCommand(
         return verb.askAgain(request(name));
     }
 
-    private JsonObject request(String name) {
+    JsonObject request(String name) {
         JsonObject request = Verb.request(name);
         request.addProperty("node", node);
         request.addProperty("reason", reason);

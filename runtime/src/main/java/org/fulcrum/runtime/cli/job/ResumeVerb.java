@@ -6,6 +6,7 @@ import java.util.List;
 import org.fulcrum.runtime.cli.select.JobFilter;
 import org.fulcrum.runtime.cli.select.NodeNames;
 import org.fulcrum.runtime.cli.select.ProgramWords;
+import org.fulcrum.runtime.cli.text.CommandException;
 import org.fulcrum.runtime.cli.text.Tables;
 import org.fulcrum.runtime.cli.text.Targets;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
@@ -48,6 +49,11 @@ public final class ResumeVerb extends MovingVerb {
             description = "Allow a node that lacks instructions the job may use. SIGILL may kill it there.")
     private boolean allowCpuMismatch;
 
+    @Option(
+            names = "--all",
+            description = "Open the nodes that `hibernate --all` has closed, and wait until their jobs run again.")
+    private boolean all;
+
     @Option(names = "--dry-run", description = "Only list the selected jobs.")
     private boolean dryRun;
 
@@ -58,6 +64,12 @@ public final class ResumeVerb extends MovingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
+        if (all && (!words.isEmpty() || filter.isSet() || force || allowCpuMismatch || dryRun)) {
+            throw CommandException.usage("--all takes no jobs, filters or other options");
+        }
+        if (all) {
+            return new PowerOffCommand(this, node).resume();
+        }
         NodeNames nodes = NodeNames.of(node);
         boolean hasNode =
                 words.size() > (filter.isSet() ? 0 : 1) && ProgramWords.isDestination(node, nodes, words.getLast());

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.wire.JobOrderCodec;
 
 /** A {@link JobRequest} on the wire. All kinds have the same fields there, because release 0.2 reads them so. */
 record JobRequestFields(Kind kind, String job, int pid, String text, int number, boolean first, boolean second) {
+    private static final String ONLY_CLOSES = "close";
     private static final List<Kind> KINDS = List.of(Kind.values());
     private static final List<MoveCause> CAUSES = List.of(MoveCause.values());
     private static final List<JobRequest.Reboot.Step> STEPS = List.of(JobRequest.Reboot.Step.values());
@@ -57,7 +58,14 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
     }
 
     private JobRequestFields(Kind kind, JobRequest.DrainOptions drain, String text) {
-        this(kind, "", 0, text, drain.deadlineSeconds(), drain.nohup(), drain.hibernates());
+        this(
+                kind,
+                drain.onlyCloses() ? ONLY_CLOSES : "",
+                drain.keepSeconds(),
+                text,
+                drain.deadlineSeconds(),
+                drain.nohup(),
+                drain.hibernates());
     }
 
     static JobRequestFields of(JobRequest request) {
@@ -97,7 +105,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
                 new JobRequestFields(
                         Kind.HAND_OVER,
                         r.job(),
-                        0,
+                        r.keepSeconds(),
                         r.placeholder() + " " + r.to(),
                         CAUSES.indexOf(r.cause()),
                         false,
@@ -112,7 +120,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
 
     JobRequest request() {
         JobRequest.Move move = new JobRequest.Move(job, pid, text, first, second);
-        JobRequest.DrainOptions drain = new JobRequest.DrainOptions(number, first, second);
+        JobRequest.DrainOptions drain =
+                new JobRequest.DrainOptions(number, first, second, job.equals(ONLY_CLOSES), pid);
         return switch (kind) {
             case LEAD -> new JobRequest.Lead(order());
             case LIST -> new JobRequest.ListJobs(job);
@@ -140,7 +149,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case SURVEY_SLURM -> new JobRequest.SurveySlurm(text);
             case HAND_OVER ->
                 new JobRequest.HandOver(
-                        job, text.substring(text.indexOf(' ') + 1), text.split(" ", 2)[0], numbered(CAUSES));
+                        job, text.substring(text.indexOf(' ') + 1), text.split(" ", 2)[0], numbered(CAUSES), pid);
             case STORE_PARTS -> new JobRequest.StoreParts(job, numbered(CAUSES));
             case PREEMPT -> new JobRequest.Preempt(job);
             case REBOOT -> new JobRequest.Reboot(numbered(STEPS), text);

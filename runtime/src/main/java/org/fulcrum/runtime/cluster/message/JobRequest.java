@@ -61,8 +61,18 @@ public sealed interface JobRequest {
      *
      * @param deadlineSeconds time until the switch-off; 0 for none
      * @param hibernates stores the jobs for which no node has room
+     * @param onlyCloses lets the jobs stay for now; a node of release 0.3 ignores this
+     * @param keepSeconds max time for which a stored Slurm job keeps its nodes; a node of release 0.3 ignores this
      */
-    record DrainOptions(int deadlineSeconds, boolean nohup, boolean hibernates) {}
+    record DrainOptions(int deadlineSeconds, boolean nohup, boolean hibernates, boolean onlyCloses, int keepSeconds) {
+        /** Closes a node, and moves no job. */
+        public static final DrainOptions CLOSE = new DrainOptions(0, false, false, true, 0);
+
+        /** Creates the options of a drain after which the node may stay closed. */
+        public DrainOptions(int deadlineSeconds, boolean nohup, boolean hibernates) {
+            this(deadlineSeconds, nohup, hibernates, false, 0);
+        }
+    }
 
     /** Lists the job with an id, or all jobs if the id is empty. */
     record ListJobs(String job) implements JobRequest {}
@@ -136,7 +146,11 @@ public sealed interface JobRequest {
             /** Runs the node's {@code reboot.command}. */
             RESTART,
             /** Starts the node's {@code reboot.check}. */
-            CHECK
+            CHECK,
+            /** Reserves the node in Slurm, from the end of the jobs that cannot leave. */
+            RESERVE,
+            /** Lets the stored jobs start elsewhere that keep a node which is out of service. */
+            RELEASE
         }
     }
 
@@ -154,8 +168,9 @@ public sealed interface JobRequest {
      *
      * @param to the node that replaces the caller's, or the name of the storage
      * @param placeholder the id of the job in Slurm that holds the room there; empty without one
+     * @param keepSeconds see {@link DrainOptions}
      */
-    record HandOver(String job, String to, String placeholder, MoveCause cause) implements OfStorage {}
+    record HandOver(String job, String to, String placeholder, MoveCause cause, int keepSeconds) implements OfStorage {}
 
     /** Stores the further parts of a Slurm job that run on the asked node. */
     record StoreParts(String slurmId, MoveCause cause) implements OfStorage {}

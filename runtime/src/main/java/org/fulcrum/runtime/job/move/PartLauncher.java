@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.move;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.job.Job;
@@ -25,6 +26,9 @@ public interface PartLauncher {
      */
     List<String> startScript(Job job, List<String> nodes, JobOwner owner, Function<Job, List<String>> variables)
             throws IOException;
+
+    /** Returns the last known homes of all parts of a job that has a part here. */
+    Set<String> homesOf(Job part);
 
     /** Returns whether a process is in a job network. */
     boolean isInNetwork(int pid);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -18,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
@@ -27,6 +29,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
@@ -162,6 +165,14 @@ final class PartStarts implements PartLauncher {
                         order.owner(),
                         order.callerNode(),
                         network.namespace().caretaker().pid()));
+    }
+
+    @Override
+    public Set<String> homesOf(Job part) {
+        return context.networks().ofRunning(part.id()).stream()
+                .flatMap(network -> network.routes().stream())
+                .map(PartRoute::node)
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -28,20 +28,24 @@ public final class DrainRule implements StartRule {
     @Override
     public Optional<Long> dueMillis(JobStatus status, SharedFacts facts) {
         return status.running()
-                .filter(running -> facts.drain().isPresent()
-                        && running.size().isPresent()
-                        && !awaitsRoom(running, facts)
-                        && status.copy().isEmpty()
-                        && !status.has(JobOperation.ORDER)
-                        && !status.has(JobOperation.HANDOVER)
-                        && !status.has(JobOperation.FIRST_GUARD))
+                .filter(running ->
+                        facts.drain().filter(order -> order.moves(status.id())).isPresent()
+                                && running.size().isPresent()
+                                && !(running.is(RunningJob.Mark.WAITING)
+                                        && awaitsRoom(facts.drain().orElseThrow()))
+                                && status.copy().isEmpty()
+                                && !status.has(JobOperation.ORDER)
+                                && !status.has(JobOperation.HANDOVER)
+                                && !status.has(JobOperation.FIRST_GUARD))
                 .map(_ -> AT_ONCE);
     }
 
-    /** A drain that may store a job tries that again, because room may not come for hours. */
-    private static boolean awaitsRoom(RunningJob running, SharedFacts facts) {
-        return running.is(RunningJob.Mark.WAITING)
-                && facts.drain().filter(JobDrainOrder::hibernates).isEmpty();
+    /**
+     * Returns whether a job that has a placeholder only waits. A drain that may store the job tries that again, because
+     * room may not come for hours.
+     */
+    public static boolean awaitsRoom(JobDrainOrder order) {
+        return !order.hibernates();
     }
 
     /** Jobs whose moves fail slowly must not keep the others from their turn. */

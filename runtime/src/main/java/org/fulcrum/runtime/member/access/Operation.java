@@ -118,7 +118,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                     case CANCEL -> on(Action.REBOOT, node, "--cancel");
                     case RESTART -> on(Action.REBOOT, node, "run reboot.command");
                     case STATUS -> on(Action.VIEW, node, "reboot");
-                    case PREVIEW, COPY, PROBE, CHECK -> on(Action.NODE_REQUEST, node, "a step of a reboot");
+                    case RELEASE -> on(Action.REBOOT, node, "release the nodes that stored jobs keep");
+                    case PREVIEW, COPY, PROBE, CHECK, RESERVE -> on(Action.NODE_REQUEST, node, "a step of a reboot");
                 };
             case JobRequest.CheckStore r ->
                 r.reseals()

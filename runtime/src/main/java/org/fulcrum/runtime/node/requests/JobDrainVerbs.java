@@ -35,6 +35,10 @@ record JobDrainVerbs(SiteJobAccess site, RequestFields fields) {
 
     private JobRequest.DrainOptions drainOptions() throws OperatorException {
         return new JobRequest.DrainOptions(
-                fields.numberOrZero("deadlineSeconds"), fields.flag("nohup"), fields.flag("hibernate"));
+                fields.numberOrZero("deadlineSeconds"),
+                fields.flag("nohup"),
+                fields.flag("hibernate"),
+                fields.flag("onlyCloses"),
+                fields.numberOrZero("keepSeconds"));
     }
 }

@@ -119,7 +119,10 @@ final class NodeVerbs {
             case "preview" -> JobRequest.Reboot.Step.PREVIEW;
             case "status" -> JobRequest.Reboot.Step.STATUS;
             case "cancel" -> JobRequest.Reboot.Step.CANCEL;
-            default -> throw new OperatorException("bad-request", "\"step\" must be order, preview, status or cancel");
+            case "release" -> JobRequest.Reboot.Step.RELEASE;
+            default ->
+                throw new OperatorException(
+                        "bad-request", "\"step\" must be order, preview, status, cancel or release");
         };
         if (member.nodeParts().isEmpty()) {
             throw new OperatorException("no-node", "this member is an observer; ask a node that runs processes");

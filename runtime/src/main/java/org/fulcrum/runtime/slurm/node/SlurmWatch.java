@@ -120,7 +120,7 @@ public final class SlurmWatch implements AutoCloseable {
     }
 
     /** Passes a new or ended drain on to Slurm, and waits up to 2 s for that. */
-    void awaitRefresh() {
+    public void awaitRefresh() {
         if (isPresent) {
             CompletableFuture<Void> next = nextRefresh;
             wakeUps.release();

@@ -33,10 +33,30 @@ record AllocationSteps(RequeueState state) {
                                     : Set.of(),
                             Math.ceilDiv(ticket.leftSeconds(), 60));
         }
+        if (ticket.keptSeconds() != 0) {
+            keepRoom(slurmJob, ticket);
+        }
         state.context().slurm().requeue(slurmJob, state.record().isPinned() || ticket.state() == Ticket.State.HELD);
         state.noteRequeue();
         state.forgetRelease();
         state.context().reached(SlurmFaultPoint.SLURM_REQUEUED);
+    }
+
+    /** A job without its room still waits at the head of the queue. */
+    private void keepRoom(SlurmJob slurmJob, Ticket ticket) throws IOException {
+        try {
+            state.context()
+                    .tickets()
+                    .rooms()
+                    .create(slurmJob, ticket, state.context().clock().epochMillis());
+        } catch (SlurmException failed) {
+            if (failed.isTimeout()) {
+                throw failed;
+            }
+            state.warnings()
+                    .accept(Obstacle.SLURM.warning(
+                            "other jobs may take its nodes while it is stored: " + failed.getMessage()));
+        }
     }
 
     void release(SlurmJob slurmJob) throws IOException {

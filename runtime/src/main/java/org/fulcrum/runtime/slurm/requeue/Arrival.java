@@ -192,7 +192,7 @@ final class Arrival implements JobSteps {
 
     private StepResult storeWholeJob() throws OperatorException {
         MoveResult unusedResult = context.peers()
-                .askLeader(new JobRequest.HandOver(Job.wholeId(jobId), Job.STORAGE, "", MoveCause.ORDER));
+                .askLeader(new JobRequest.HandOver(Job.wholeId(jobId), Job.STORAGE, "", MoveCause.ORDER, 0));
         return pause();
     }
 
@@ -252,6 +252,7 @@ final class Arrival implements JobSteps {
                         job, jobId, Ticket.State.HELD, Set.of(), context.clock().epochMillis()))
                 .following(job)
                 .withSetLimit(0)
+                .keptUntil(0)
                 .withRestarts(job.restarts())
                 .without(Ticket.Flag.RESTART)
                 .with(Ticket.State.HELD);

@@ -15,7 +15,6 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.slurm.PowerSaving;
 import org.fulcrum.runtime.slurm.SiteReservations;
-import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.SlurmPartition;
@@ -295,17 +294,6 @@ record RequeueCheck(
                         + " and " + ByteSize.of(demands.memoryBytes()) + " in partition " + demands.partition()
                         + ", and Slurm has no such room on " + where
                         + (job.hasPeers() ? ", outside of reservations" : ""));
-    }
-
-    /** Returns the nodes of the next allocation, if {@code target} replaces {@code leaving}. */
-    String nodesWith(String leaving, String target) {
-        return !job.hasPeers() || target.equals(Job.STORAGE)
-                ? target
-                : slurmJob.nodes().stream()
-                        .map(name -> name.equals(SlurmController.slurmName(leaving))
-                                ? SlurmController.slurmName(target)
-                                : name)
-                        .collect(Collectors.joining(","));
     }
 
     RequeueRecord firstRecord(String target, Ticket ticket, boolean hasPlaceholder, long nowMillis) {

@@ -30,6 +30,7 @@ import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.lifecycle.ports.StoredImages;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.slf4j.Logger;
@@ -205,17 +206,19 @@ public final class Requeues implements JobTransport {
             return refusal(verdict);
         }
         Optional<String> placeholder = rooms.idOf(job).filter(_ -> hasPlaceholderOn(job, node));
+        JobRequest.HandOver request = new JobRequest.HandOver(
+                Job.wholeId(job.id()),
+                node,
+                placeholder.orElse(""),
+                options.cause(),
+                context.ports()
+                        .drainOrder()
+                        .get()
+                        .map(JobDrainOrder::keepSeconds)
+                        .orElse(0));
         MoveResult result = job.position() != 0
-                ? context.peers()
-                        .askLeader(new JobRequest.HandOver(
-                                Job.wholeId(job.id()), node, placeholder.orElse(""), options.cause()))
-                : handOver(
-                        check,
-                        check.nodesWith(context.self(), node),
-                        placeholder.isPresent(),
-                        options,
-                        warnings,
-                        () -> rooms.remove(job));
+                ? context.peers().askLeader(request)
+                : handOver(check, context.self(), request, options, warnings, () -> rooms.remove(job));
         if (result.succeeded()) {
             check.warnings().forEach(warnings);
             result.warnings().forEach(warnings);
@@ -272,8 +275,8 @@ public final class Requeues implements JobTransport {
                 ? refusal(verdict)
                 : handOver(
                                 check,
-                                check.nodesWith(leavingNode, request.to()),
-                                !request.placeholder().isEmpty(),
+                                leavingNode,
+                                request,
                                 options,
                                 warnings::add,
                                 () -> rooms.cancel(request.placeholder()))
@@ -282,15 +285,24 @@ public final class Requeues implements JobTransport {
 
     private MoveResult handOver(
             RequeueCheck check,
-            String target,
-            boolean hasPlaceholder,
+            String leavingNode,
+            JobRequest.HandOver request,
             JobMoves.Options options,
             Consumer<Reason> warnings,
             Runnable freeRoom)
             throws OperatorException {
+        NextAllocation next;
+        try {
+            next = NextAllocation.choose(context, check, leavingNode, request);
+        } catch (OperatorException | IOException obstacle) {
+            return new MoveResult.Refused(List.of(blocker(obstacle)));
+        }
+        String target = next.target();
         long now = context.clock().epochMillis();
-        RequeueRecord record = check.firstRecord(
-                target, ticket(check, target.equals(Job.STORAGE), options.cause(), now), hasPlaceholder, now);
+        Ticket ticket = ticket(check, target.equals(Job.STORAGE), options.cause(), now)
+                .keptUntil(next.keepsRoom() ? now / 1000 + request.keepSeconds() : 0);
+        RequeueRecord record =
+                check.firstRecord(target, ticket, !request.placeholder().isEmpty(), now);
         Runnable afterReservation = () -> {
             cluster.nodes().forget();
             freeRoom.run();

@@ -1,27 +1,32 @@
 package org.fulcrum.runtime.slurm.requeue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.JobStatus;
+import org.fulcrum.runtime.slurm.Recent;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
 
 /**
- * Finds what Slurm and the handovers still need this machine for. Only {@link #allocationsWithoutScript} asks the
+ * Finds what Slurm and the handovers still need this machine for. Only {@link #allocations} and its callers ask the
  * controller. Thread-safe.
  */
 public final class SlurmNeeds {
     private final JobController controller;
     private final SlurmWatch watch;
+    private final Recent<List<SlurmJob>> allocations = new Recent<>(this::readAllocations);
 
     /** Uses the handovers that a controller knows. */
     public SlurmNeeds(JobController controller, SlurmWatch watch) {
@@ -83,24 +88,30 @@ public final class SlurmNeeds {
      * Returns the allocations that may have no process on this node, as those of salloc, besides the given jobs of
      * Fulcrum.
      */
-    public List<NodeNeed> allocationsWithoutScript(List<Job> known) throws IOException {
+    public List<NodeNeed> allocationsWithoutScript(List<Job> known, IntFunction<String> userNames) throws IOException {
+        return allocations(Duration.ZERO).stream()
+                .filter(job -> !job.isBatch() || job.demands().nodeCount() > 1)
+                .filter(job -> known.stream().noneMatch(own -> own.slurmId().equals(job.id())))
+                .map(job -> new NodeNeed(
+                        NodeNeed.Kind.JOB,
+                        Job.SLURM_PREFIX + job.id(),
+                        "belongs to " + userNames.apply(job.owner().uid()) + ", and "
+                                + (job.isBatch() ? "has several nodes, but no job network" : "is interactive")
+                                + "; wait for its end, or cancel it"))
+                .toList();
+    }
+
+    /** Returns the jobs that have an allocation on this node. */
+    public List<SlurmJob> allocations(Duration maxAge) throws IOException {
+        return allocations.get(maxAge);
+    }
+
+    private List<SlurmJob> readAllocations() throws IOException {
         Optional<SlurmNode> node = watch.node();
         return node.isEmpty()
                 ? List.of()
-                : SlurmController.INSTALLED
-                        .jobs(
-                                "--states=RUNNING,SUSPENDED",
-                                "--nodelist=" + node.get().name())
-                        .stream()
-                        .filter(job -> !job.isBatch() || job.demands().nodeCount() > 1)
-                        .filter(job ->
-                                known.stream().noneMatch(own -> own.slurmId().equals(job.id())))
-                        .map(job -> new NodeNeed(
-                                NodeNeed.Kind.JOB,
-                                Job.SLURM_PREFIX + job.id(),
-                                (job.isBatch() ? "has several nodes, but no job network" : "is interactive")
-                                        + "; wait for its end, or cancel it"))
-                        .toList();
+                : SlurmController.INSTALLED.jobs(
+                        "--states=RUNNING,SUSPENDED", "--nodelist=" + node.get().name());
     }
 
     /** Returns the need of a node on which Slurm may start jobs. A drain of the jobs ends this need. */

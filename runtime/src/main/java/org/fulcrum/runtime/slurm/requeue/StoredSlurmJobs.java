@@ -47,6 +47,8 @@ public final class StoredSlurmJobs {
         NONE,
         /** The job's old node has not finished the handover. */
         QUEUE,
+        /** The nodes of the job's kept room have not returned in time. */
+        RELEASE,
         /** Slurm has requeued a protected job. */
         REOPEN,
         /** Somebody has cancelled the job in Slurm, or a job that has died has reached its time limit. */
@@ -134,7 +136,9 @@ public final class StoredSlurmJobs {
         }
         return isHeld(job)
                 ? "it is held in Slurm; see `fulcrum resume`"
-                : "it waits in Slurm's queue: " + job.waitsFor();
+                : KeptRooms.has(job)
+                        ? "it keeps its nodes, and continues when they are back"
+                        : "it waits in Slurm's queue: " + job.waitsFor();
     }
 
     private static String adminHold(SlurmJob job) {
@@ -164,7 +168,7 @@ public final class StoredSlurmJobs {
         if (job.state().equals("CANCELLED") || hasDied && job.state().matches("TIMEOUT|DEADLINE")) {
             return Care.END;
         }
-        if (!job.isPending() || !job.reservation().isEmpty()) {
+        if (!job.isPending() || !job.reservation().isEmpty() && !KeptRooms.has(job)) {
             return Care.NONE;
         }
         return hasDied && !isHeld(job)
@@ -172,12 +176,16 @@ public final class StoredSlurmJobs {
                 : state.equals(Optional.of(Ticket.State.STORED)) ? Care.QUEUE : Care.NONE;
     }
 
+    private Care careNow(SlurmJob job) {
+        return KeptRooms.hasExpired(job, context.clock().epochMillis()) ? Care.RELEASE : careFor(job);
+    }
+
     /** Reports the stored jobs that need care to the controller. One node of the site calls this after each listing. */
     public void observe(List<Job> stored) {
         Map<String, SlurmJob> all = stored.isEmpty() ? Map.of() : known().orElse(Map.of());
         Set<String> outdated = stored.stream()
                 .filter(job -> find(all, job)
-                        .map(StoredSlurmJobs::careFor)
+                        .map(this::careNow)
                         .filter(care -> care == Care.END || care != Care.NONE && job.position() == 0)
                         .isPresent())
                 .map(Job::id)
@@ -198,8 +206,12 @@ public final class StoredSlurmJobs {
     /** Asks again, because the list may be seconds old. */
     private void tend(Job job) throws IOException, OperatorException {
         Optional<SlurmJob> found = ask(job);
-        switch (found.map(StoredSlurmJobs::careFor).orElse(Care.NONE)) {
-            case END -> context.images().end(job.id(), SIGTERM);
+        switch (found.map(this::careNow).orElse(Care.NONE)) {
+            case END -> {
+                removeRoom(found.orElseThrow());
+                context.images().end(job.id(), SIGTERM);
+            }
+            case RELEASE -> context.tickets().rooms().remove(found.orElseThrow(), job.id());
             case QUEUE ->
                 context.tickets()
                         .queue(found.orElseThrow(), found.flatMap(Ticket::of).orElseThrow());
@@ -212,11 +224,20 @@ public final class StoredSlurmJobs {
         }
     }
 
+    private void removeRoom(SlurmJob job) throws IOException {
+        Optional<Ticket> ticket = Ticket.of(job).filter(found -> found.keptSeconds() != 0);
+        if (ticket.isPresent()) {
+            context.tickets().rooms().remove(job, ticket.get().job());
+        }
+    }
+
     /** Cancels a job in Slurm that has ended in storage. */
     public void cancel(Job job) {
         try {
-            if (ask(job).isPresent()) {
+            Optional<SlurmJob> found = ask(job);
+            if (found.isPresent()) {
                 context.slurm().cancel(job.slurmId());
+                removeRoom(found.get());
             }
         } catch (IOException e) {
             LOG.warn(

@@ -30,7 +30,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * protected                    the state becomes protected again after the handover
  * restart                      the job has crashed, and nobody has requested its resume
  * job, restarts                see the parameters
- * left, more, granted          see the parameters; in seconds
+ * left, more, granted, kept    see the parameters; in seconds
  * </pre>
  *
  * @param job the id in Fulcrum
@@ -39,6 +39,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * @param leftSeconds the time that remains of the job's limit; 0 if it has no limit
  * @param moreSeconds the time that the job gets in addition when it resumes from storage
  * @param grantedSeconds the time that {@link TotalTime} has granted beyond the first limit
+ * @param keptSeconds the time, since 1970, until which the stored job waits for its {@link KeptRooms kept room}
  */
 record Ticket(
         String job,
@@ -48,7 +49,21 @@ record Ticket(
         Set<Flag> flags,
         long leftSeconds,
         long moreSeconds,
-        long grantedSeconds) {
+        long grantedSeconds,
+        long keptSeconds) {
+
+    Ticket(
+            String job,
+            State state,
+            int restarts,
+            Terms terms,
+            Set<Flag> flags,
+            long leftSeconds,
+            long moreSeconds,
+            long grantedSeconds) {
+        this(job, state, restarts, terms, flags, leftSeconds, moreSeconds, grantedSeconds, 0);
+    }
+
     /** Where the job is. */
     enum State {
         /** The job's processes are on its old node, which will move them. */
@@ -216,7 +231,8 @@ record Ticket(
                         .collect(Collectors.toSet()),
                 number.applyAsLong("left"),
                 number.applyAsLong("more"),
-                number.applyAsLong("granted")));
+                number.applyAsLong("granted"),
+                number.applyAsLong("kept")));
     }
 
     private static String nameOf(Enum<?> constant) {
@@ -244,6 +260,7 @@ record Ticket(
         add.accept("left", leftSeconds);
         add.accept("more", moreSeconds);
         add.accept("granted", grantedSeconds);
+        add.accept("kept", keptSeconds);
         return (without(comment) + " " + word).strip();
     }
 
@@ -271,7 +288,7 @@ record Ticket(
     }
 
     Ticket with(State next) {
-        return new Ticket(job, next, restarts, terms, flags, leftSeconds, moreSeconds, grantedSeconds);
+        return new Ticket(job, next, restarts, terms, flags, leftSeconds, moreSeconds, grantedSeconds, keptSeconds);
     }
 
     Ticket with(Flag flag) {
@@ -283,7 +300,8 @@ record Ticket(
                 Stream.concat(flags.stream(), Stream.of(flag)).collect(Collectors.toSet()),
                 leftSeconds,
                 moreSeconds,
-                grantedSeconds);
+                grantedSeconds,
+                keptSeconds);
     }
 
     Ticket without(Flag flag) {
@@ -295,20 +313,33 @@ record Ticket(
                 flags.stream().filter(other -> other != flag).collect(Collectors.toSet()),
                 leftSeconds,
                 moreSeconds,
-                grantedSeconds);
+                grantedSeconds,
+                keptSeconds);
+    }
+
+    Ticket keptUntil(long seconds) {
+        return new Ticket(job, state, restarts, terms, flags, leftSeconds, moreSeconds, grantedSeconds, seconds);
     }
 
     Ticket withRestarts(int count) {
-        return new Ticket(job, state, count, terms, flags, leftSeconds, moreSeconds, grantedSeconds);
+        return new Ticket(job, state, count, terms, flags, leftSeconds, moreSeconds, grantedSeconds, keptSeconds);
     }
 
     Ticket withTimesOf(Ticket other) {
         return new Ticket(
-                job, state, restarts, other.terms, flags, other.leftSeconds, other.moreSeconds, other.grantedSeconds);
+                job,
+                state,
+                restarts,
+                other.terms,
+                flags,
+                other.leftSeconds,
+                other.moreSeconds,
+                other.grantedSeconds,
+                keptSeconds);
     }
 
     Ticket withTime(long left, long more) {
-        return new Ticket(job, state, restarts, terms, flags, left, more, grantedSeconds);
+        return new Ticket(job, state, restarts, terms, flags, left, more, grantedSeconds, keptSeconds);
     }
 
     /** Returns this ticket with another {@link Terms#setMinutes}. */
@@ -321,7 +352,8 @@ record Ticket(
                 flags,
                 leftSeconds,
                 moreSeconds,
-                grantedSeconds);
+                grantedSeconds,
+                keptSeconds);
     }
 
     /**
@@ -344,7 +376,8 @@ record Ticket(
                 flags,
                 limit == 0 || whole.leftSeconds == 0 ? 0 : Math.max(1, whole.leftSeconds + 60 * change),
                 0,
-                whole.grantedSeconds + 60 * Math.max(0, terms.limitMinutes - terms.setMinutes));
+                whole.grantedSeconds + 60 * Math.max(0, terms.limitMinutes - terms.setMinutes),
+                keptSeconds);
     }
 
     /** Returns this ticket for a job that resumes from storage, and so gets its additional time. */
@@ -357,6 +390,7 @@ record Ticket(
                 flags,
                 leftSeconds + moreSeconds,
                 0,
-                grantedSeconds + (flags.contains(Flag.ROUND) ? moreSeconds : 0));
+                grantedSeconds + (flags.contains(Flag.ROUND) ? moreSeconds : 0),
+                keptSeconds);
     }
 }

@@ -23,7 +23,12 @@ record Tickets(SlurmController slurm, NodeClock clock) {
     /** Puts a stored job that waits into the queue, or leaves it held if its ticket says so. */
     void queue(SlurmJob job, Ticket ticket) throws IOException {
         awaitNextSecond(); // also for a held job, which a person may release at once
-        if (!job.reservation().isEmpty()) {
+        boolean keepsRoom = ticket.state() != Ticket.State.HELD
+                && ticket.keptSeconds() * 1000 > clock.epochMillis()
+                && rooms().enter(job, ticket.job());
+        if (!keepsRoom && KeptRooms.has(job)) {
+            rooms().remove(job, ticket.job());
+        } else if (!keepsRoom && !job.reservation().isEmpty()) {
             slurm.update(job, "ReservationName=");
         }
         if (ticket.state() == Ticket.State.HELD) {
@@ -31,10 +36,16 @@ record Tickets(SlurmController slurm, NodeClock clock) {
                     job.id(),
                     now -> now.isPending() && isCurrent(now, ticket) ? TicketSettings.waiting(now, ticket) : List.of());
         } else {
-            slurm.release(job);
+            if (job.isHeld()) { // a release gives the job a new priority, behind all jobs that wait
+                slurm.release(job);
+            }
             queueReleased(job, ticket);
             Turn.shortenDelays(slurm, clock, job.arrayId(), Set.of());
         }
+    }
+
+    KeptRooms rooms() {
+        return new KeptRooms(slurm);
     }
 
     /** Like {@link #queue}, but lifts no hold. */
@@ -50,6 +61,9 @@ record Tickets(SlurmController slurm, NodeClock clock) {
      */
     void settle(SlurmJob job, Ticket ticket, long loadMillis) throws IOException {
         leaveReservation(job, ticket.job());
+        if (ticket.keptSeconds() != 0 && !KeptRooms.has(job)) { // the job has started before it has got its room
+            rooms().remove(job, ticket.job());
+        }
         if (ticket.state() == Ticket.State.QUEUED && ticket.goesFirst()) {
             slurm.release(job);
         }
@@ -82,6 +96,8 @@ record Tickets(SlurmController slurm, NodeClock clock) {
         if (job.reservation().equals(BatchProxy.reservationOf(jobId))) {
             slurm.update(job, "ReservationName=");
             slurm.removeReservation(job.reservation());
+        } else if (KeptRooms.has(job)) {
+            rooms().remove(job, jobId);
         }
     }
 

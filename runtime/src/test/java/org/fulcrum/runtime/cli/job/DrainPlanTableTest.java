@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Map;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.jobmanager.JobDrainPlan;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
@@ -14,9 +15,9 @@ class DrainPlanTableTest {
     @Test
     void planShowsAPartByNameAndAJobOfAnOlderNodeById() {
         JobDrainPlan.Step part = new JobDrainPlan.Step(
-                "j-ap1", "j-a/n2", "", "ann", "sim", "n3", 1, List.of(Reason.note("best", "has room")), 1, false);
+                "j-ap1", "j-a/n2", "", "ann", "sim", "n3", 1, List.of(Reason.note("best", "has room")), 1, false, 0);
         JsonObject plan = JobJson.GSON
-                .toJsonTree(new JobDrainPlan("n2", List.of(part, part), List.of(), List.of()))
+                .toJsonTree(new JobDrainPlan("n2", List.of(part, part), List.of(), List.of(), Map.of(), List.of()))
                 .getAsJsonObject();
         plan.add("departures", new JsonArray());
         plan.add("staying", new JsonArray());

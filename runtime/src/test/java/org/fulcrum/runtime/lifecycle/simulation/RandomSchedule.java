@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
-import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
@@ -194,27 +193,13 @@ final class RandomSchedule {
         // No job ever finishes, so a part would wait for ever if the only other node is full.
         boolean mayLackRoom = cluster.machines.size() == 3
                 && cluster.jobs.values().stream().mapToInt(job -> job.parts).sum() > 3;
-        RebootUnderTest leader = new RebootUnderTest(
-                new RebootOrder(List.of("n1", "n2", "n3"), 1, oneIn(2) || mayLackRoom, ""),
-                cluster::machine,
-                time.millis());
+        boolean hibernates = oneIn(2) || mayLackRoom;
+        RebootUnderTest leader = cluster.reboot(
+                new RebootOrder(List.of("n1", "n2", "n3"), hibernates && oneIn(2) ? 2 : 1, hibernates, ""));
         reboot = Optional.of(leader);
+        time.after(cluster.between(0, 60_000), () -> leader.changeLeader(time.millis()));
         // A drain gives a job up after two failed handovers, until a person orders the drain again.
         new VirtualProcess(time, "administrator")
                 .every(300_000, () -> cluster.machines.forEach(machine -> machine.setDrain(machine.drain)));
-        new VirtualProcess(time, "leader").every(500, () -> {
-            if (!leader.plan().hasEnded()) {
-                leader.step(time.millis());
-                time.require(
-                        leader.plan().nodes().stream()
-                                        .filter(node -> node.stage() != RebootStage.OPENING
-                                                && cluster.machine(node.name())
-                                                        .drain
-                                                        .isPresent())
-                                        .count()
-                                <= 1,
-                        "a rolling reboot closes more nodes than ordered");
-            }
-        });
     }
 }

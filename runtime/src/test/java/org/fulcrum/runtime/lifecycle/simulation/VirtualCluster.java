@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -14,11 +15,15 @@ import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
+import org.fulcrum.runtime.reboot.RebootPlan;
+import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 
@@ -172,6 +177,32 @@ final class VirtualCluster implements AutoCloseable {
             }
             return result;
         });
+    }
+
+    /** Starts a rolling reboot. After its end, a person opens the nodes that have failed. */
+    RebootUnderTest reboot(RebootOrder order) {
+        RebootUnderTest leader = new RebootUnderTest(order, this::machine, time.millis());
+        new VirtualProcess(time, "leader").every(500, () -> {
+            if (leader.plan().hasEnded()) {
+                return;
+            }
+            leader.step(time.millis());
+            List<RebootPlan.Node> closed = leader.plan().nodes().stream()
+                    .filter(node -> machine(node.name()).drain.isPresent())
+                    .toList();
+            time.require(
+                    closed.stream()
+                                    .filter(node ->
+                                            node.stage() != RebootStage.OPENING && node.stage() != RebootStage.FAILED)
+                                    .count()
+                            <= order.atOnce(),
+                    "a rolling reboot closes more nodes than ordered");
+            for (RebootPlan.Node node : leader.plan().hasEnded() ? closed : List.<RebootPlan.Node>of()) {
+                time.require(node.stage() == RebootStage.FAILED, "a rolling reboot leaves a healthy node closed");
+                machine(node.name()).setDrain(Optional.empty());
+            }
+        });
+        return leader;
     }
 
     private boolean needsLeader(UserJob job) {

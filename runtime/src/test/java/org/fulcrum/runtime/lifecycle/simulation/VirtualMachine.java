@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,13 +16,15 @@ import org.fulcrum.runtime.jobmanager.UnguardedJobs;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.model.ModelCommands;
+import org.fulcrum.runtime.slurm.requeue.KeptRooms;
 import org.fulcrum.runtime.slurm.requeue.RequeueRecord;
 
 /** A node's hardware, disk and processes: all that outlives its daemon. */
 final class VirtualMachine implements RebootUnderTest.Host {
     static final long JOB_BYTES = 1L << 30;
     private static final int MAX_JOBS = 4;
-    private static final long BOOT_MILLIS = 4_000;
 
     final VirtualCluster cluster;
     final String name;
@@ -37,6 +41,7 @@ final class VirtualMachine implements RebootUnderTest.Host {
     final MemoryRecords<UnguardedJobs.Request> unguarded = new MemoryRecords<>();
     Optional<JobDrainOrder> drain = Optional.empty();
     boolean isOn = true;
+    long bootMillis = 4_000;
 
     /** Until this time, the node reaches neither other daemons nor the checkpoint directory. */
     long cutUntil;
@@ -161,8 +166,31 @@ final class VirtualMachine implements RebootUnderTest.Host {
                             .filter(copy -> copy.isAlive && copy.owner.hasObstacle)
                             .map(copy -> new NodeNeed(NodeNeed.Kind.JOB, copy.job.id(), "cannot move"))
                             .toList(),
-                    cluster.hasSlurm);
+                    cluster.hasSlurm,
+                    copies.stream()
+                            .filter(copy -> copy.isAlive)
+                            .flatMap(copy -> copy.owner.running().stream())
+                            .map(part -> part.machine.name)
+                            .filter(other -> !other.equals(name))
+                            .toList(),
+                    cluster.store.of("").stream()
+                            .filter(VirtualStore.Image::isStored)
+                            .flatMap(image -> image.label.stream())
+                            .filter(label ->
+                                    label.resumesAutomatically() && label.node().equals(name))
+                            .map(label ->
+                                    new NodeNeed(NodeNeed.Kind.JOB, label.job().id(), "is stored"))
+                            .toList());
         });
+    }
+
+    @Override
+    public void releaseRooms() {
+        try {
+            new KeptRooms(new SlurmController(new ModelCommands(cluster.slurm.model))).release(Set.of(name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -170,12 +198,15 @@ final class VirtualMachine implements RebootUnderTest.Host {
         note("DRAIN " + order.map(JobDrainOrder::hibernates));
         drain = order;
         daemon.filter(_ -> order.isPresent()).ifPresent(running -> running.lifecycle.drainOrdered());
+        daemon.filter(_ -> cluster.hasSlurm
+                        && order.filter(JobDrainOrder::onlyCloses).isPresent())
+                .ifPresent(running -> running.cgroups.passOnDrain());
     }
 
     @Override
     public void reboot() {
         cluster.time.require(
                 copies.stream().noneMatch(copy -> copy.isAlive), "a node that is safe to switch off has a job");
-        powerOff(BOOT_MILLIS);
+        powerOff(bootMillis);
     }
 }

@@ -83,7 +83,11 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
             case "config" -> "ProctrackType = proctrack/cgroup\nJobFileAppend = 1";
             case "partition" -> "PartitionName=all State=UP PreemptMode=REQUEUE";
             case "hostnames" -> last.replace(',', '\n');
-            case "reservation" -> "";
+            case "reservation" ->
+                model.reservations.entrySet().stream()
+                        .map(entry -> "ReservationName=" + entry.getKey() + " Nodes="
+                                + String.join(",", entry.getValue().nodes()))
+                        .collect(Collectors.joining("\n"));
             case "node" ->
                 model.nodes.stream()
                         .filter(node -> last.equals("node") || last.equals(node))

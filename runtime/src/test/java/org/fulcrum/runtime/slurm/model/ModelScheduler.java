@@ -94,7 +94,8 @@ public final class ModelScheduler {
         reservations.values().removeIf(reserved -> now() - reserved.usedSeconds > 300);
         jobs.values().stream()
                 .filter(job -> job.is("PENDING") && job.priority != 0 && job.beginSeconds <= now())
-                .sorted(Comparator.comparingLong(job -> -job.priority))
+                .sorted(Comparator.comparing((ModelJob job) -> job.reservation.isEmpty())
+                        .thenComparingLong(job -> -job.priority))
                 .forEach(this::tryToStart);
     }
 

@@ -1,0 +1,83 @@
+package org.fulcrum.runtime.lifecycle.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.reboot.RebootUnderTest;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Simulates rolling reboots under a Slurm job on n1 and n2. */
+class RebootScenariosTest {
+    private static UserJob start(VirtualCluster cluster) {
+        UserJob job = cluster.submit(2, false, 0);
+        cluster.time.run(15_000);
+        return job;
+    }
+
+    private static SlurmJob inSlurm(VirtualCluster cluster, UserJob job) {
+        return cluster.slurm.model.report(job.slurmId);
+    }
+
+    private static UserJob startBesideQueue(VirtualCluster cluster) {
+        UserJob job = start(cluster);
+        IntStream.range(0, 20).forEach(_ -> cluster.slurm.type("sbatch", "--exclude=n1", "--wrap=exec sleep 28800"));
+        cluster.time.run(2_000);
+        return job;
+    }
+
+    @Test
+    void storedJobKeepsItsOtherNodeFromTheQueue() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = startBesideQueue(cluster);
+            RebootUnderTest reboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
+
+            assertTrue(cluster.time.runUntil(60_000, () -> reboot.plan().hasEnded()));
+            assertEquals(
+                    List.of(1L, "n1,n2"),
+                    List.of(
+                            reboot.plan().count(RebootStage.DONE),
+                            inSlurm(cluster, job).nodeList()));
+            assertTrue(job.running().stream().anyMatch(part -> part.machine.name.equals("n1")));
+            new Recovery(cluster, () -> true).await();
+        }
+    }
+
+    @Test
+    void roomOfANodeThatStaysOffIsGivenUp() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = startBesideQueue(cluster);
+            cluster.machine("n1").bootMillis = 9_000_000;
+            RebootUnderTest unusedReboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
+
+            cluster.time.run(RebootUnderTest.KEEP_SECONDS * 1000L - 10_000);
+            assertEquals(List.of(inSlurm(cluster, job).reservation()), cluster.slurm.model.leftovers());
+            cluster.time.run(40_000);
+            assertEquals(List.of(), cluster.slurm.model.leftovers());
+        }
+    }
+
+    /** With four nodes, the job has room elsewhere. */
+    @ParameterizedTest
+    @CsvSource({"2, 1, 2, 'n1,n2'", "2, 2, 1, 'n1,n2'", "4, 2, 1, 'n3,n4'"})
+    void jobPausesOnceIfItsNodesMayRebootTogether(int nodes, int atOnce, int pauses, String lastNodes) {
+        try (VirtualCluster cluster = new VirtualCluster(1, nodes, true)) {
+            UserJob job = start(cluster);
+            RebootUnderTest reboot = cluster.reboot(new RebootOrder(List.of("n1", "n2"), atOnce, true, ""));
+
+            assertTrue(cluster.time.runUntil(120_000, () -> reboot.plan().hasEnded()));
+            new Recovery(cluster, () -> true).await();
+            assertEquals(
+                    List.of(pauses, lastNodes),
+                    List.of(
+                            inSlurm(cluster, job).restarts(),
+                            inSlurm(cluster, job).nodeList()));
+        }
+    }
+}
