@@ -35,6 +35,7 @@ import org.fulcrum.runtime.cli.program.MpirunVerb;
 import org.fulcrum.runtime.cli.program.PsVerb;
 import org.fulcrum.runtime.cli.program.RunVerb;
 import org.fulcrum.runtime.cli.program.SdkVerb;
+import org.fulcrum.runtime.cli.readiness.SurveyVerb;
 import org.fulcrum.runtime.cli.setup.DoctorVerb;
 import org.fulcrum.runtime.cli.setup.JoinVerb;
 import org.fulcrum.runtime.cli.setup.KeyVerb;
@@ -106,6 +107,7 @@ public final class CommandTree {
         verbs.put("join", JoinVerb::new);
         verbs.put("reload", ReloadVerb::new);
         verbs.put("doctor", DoctorVerb::new);
+        verbs.put("survey", SurveyVerb::new);
         verbs.put("run", () -> passingOptionsOn(new RunVerb()));
         verbs.put("mpirun", () -> passingOptionsOn(new MpirunVerb()));
         verbs.put("status", StatusVerb::new);

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.jobmanager.order.JobAccess;
 import org.fulcrum.runtime.jobmanager.order.OrderLeader;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
 import org.fulcrum.runtime.member.membership.Visibility;
@@ -40,6 +41,7 @@ record JobRequests(
         StoreWatch storeWatch,
         ProtectedJobs protection,
         SlurmJobs slurm,
+        DaemonSurvey survey,
         IntFunction<String> userNames)
         implements JobRequest.Handler {
 
@@ -77,6 +79,7 @@ record JobRequests(
                                 drain::switchOffAnswer));
             case JobRequest.SurveySlurm r -> forConsole(id, parts.slurm().overview(viewOf(caller), r.node()));
             case JobRequest.Free r -> json(id, drain.free(r.subject()));
+            case JobRequest.Readiness r -> json(id, survey.ofNode(r.sharedDirectories()));
             case JobRequest.Identify r -> json(id, identify(r.pid()));
             case JobRequest.Explain r -> json(id, orders.explain(r.move(), caller));
             case JobRequest.Migrate r ->

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.jobmanager.fence.Fencing;
+import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;
 import org.fulcrum.runtime.jobmanager.survey.SiteJobs;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.Observations;
@@ -77,6 +78,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     private final JobEvents events;
     private final JobRegistry registry;
     private final JobListing listing;
+    private final DaemonSurvey survey;
     private final JobOrders orders;
     private final JobOverview overview;
     private final DrainRequests drain;
@@ -142,6 +144,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 parts.slurm::usageAway,
                 job -> slurm.transportOf(job).waitOf(job).map(JobWait::text),
                 lifecycle.protection()::stateOf);
+        survey = new DaemonSurvey(config::current, parts.moves, registry::running);
         overview = new JobOverview(listing, slurm::transportOf);
         orders = new JobOrders(self, registry, parts.moves, lifecycle.mover(), events, site);
         drain = new DrainRequests(
@@ -182,6 +185,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 storeWatch(),
                 protection(),
                 slurm,
+                survey,
                 this::userName);
     }
 

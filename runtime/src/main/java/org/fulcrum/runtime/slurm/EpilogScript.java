@@ -19,10 +19,18 @@ record EpilogScript(String text) {
     private static final Pattern CLEANUP =
             Pattern.compile("(?<![\\w.-])(?:rm|kill|pkill|killall|ipcrm|-delete)(?![\\w.-])");
 
+    private static final Pattern SHELL =
+            Pattern.compile("#![ \t]*(?:/\\S*/env[ \t]+(?:-S[ \t]+)?)?(?:/\\S*/)?(?:ba|da|a|k|z)?sh(?:[ \t].*)?\n");
+
     static EpilogScript read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return new EpilogScript(new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
         }
+    }
+
+    /** Returns whether the first line names a shell with the syntax of sh. */
+    boolean isShellScript() {
+        return SHELL.matcher(text).lookingAt();
     }
 
     boolean mentionsProxy() {

@@ -142,6 +142,35 @@ public record SlurmSettings(Map<String, String> values) {
         }
     }
 
+    /**
+     * Returns the settings that matter after {@code fulcrum slurm enable}, which guards the Epilogs that are shell
+     * scripts.
+     */
+    public SlurmSettings afterEnable(String node) {
+        Map<String, String> next = new TreeMap<>(values);
+        next.put("JobFileAppend", "1");
+        next.entrySet().removeIf(entry -> {
+            List<Path> scripts =
+                    entry.getKey().matches("(Task)?Epilog(\\[\\d+])?") ? scripts(entry.getValue(), node) : List.of();
+            return !scripts.isEmpty() && scripts.stream().allMatch(SlurmSettings::isShellScript);
+        });
+        return new SlurmSettings(next);
+    }
+
+    private static boolean isShellScript(Path script) {
+        try {
+            return EpilogScript.read(script).isShellScript();
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /** Returns the text of a batch script that runs on a node; empty if it cannot be read. Runs on that node. */
+    public String batchScript(String node, String slurmId) {
+        return KernelFiles.read(
+                spoolDirectory(node).resolve("job%05d".formatted(Long.parseLong(slurmId)), "slurm_script"));
+    }
+
     /** Returns the directory in which the slurmd of a node stores its jobs. */
     public Path spoolDirectory(String node) {
         return Path.of(

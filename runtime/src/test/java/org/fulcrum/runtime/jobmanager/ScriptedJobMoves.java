@@ -23,6 +23,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.job.move.JobHome;
+import org.fulcrum.runtime.job.move.JobInspection;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobStorage;
 import org.fulcrum.runtime.job.move.PartLauncher;
@@ -56,6 +57,11 @@ public class ScriptedJobMoves implements JobMoves {
     @Override
     public JobCheckpoints checkpoints() {
         return new NoCheckpoints();
+    }
+
+    @Override
+    public JobInspection inspectionOf(Job job) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

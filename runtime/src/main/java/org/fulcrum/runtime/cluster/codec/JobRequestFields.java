@@ -46,7 +46,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
         HAND_OVER,
         STORE_PARTS,
         CHECKPOINT,
-        LEAD
+        LEAD,
+        READINESS
     }
 
     private JobRequestFields(Kind kind, String job, String text) {
@@ -83,6 +84,8 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
                 new JobRequestFields(Kind.DRAIN_PLAN, r.options(), String.join(",", r.rebootOrder()));
             case JobRequest.DrainState _ -> new JobRequestFields(Kind.DRAIN_STATE, "", "");
             case JobRequest.Unmanaged _ -> new JobRequestFields(Kind.UNMANAGED, "", "");
+            case JobRequest.Readiness r ->
+                new JobRequestFields(Kind.READINESS, "", String.join("\n", r.sharedDirectories()));
             case JobRequest.Overview _ -> new JobRequestFields(Kind.OVERVIEW, "", "");
             case JobRequest.Free r -> new JobRequestFields(Kind.FREE, "", r.subject());
             case JobRequest.SlurmLimits r -> new JobRequestFields(Kind.SLURM_LIMITS, r.job(), r.json());
@@ -135,6 +138,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
                 new JobRequest.DrainPlan(drain, text.isEmpty() ? List.of() : List.of(text.split(",", -1)));
             case DRAIN_STATE -> new JobRequest.DrainState();
             case UNMANAGED -> new JobRequest.Unmanaged();
+            case READINESS -> new JobRequest.Readiness(text.lines().toList());
             case OVERVIEW -> new JobRequest.Overview();
             case FREE -> new JobRequest.Free(text);
             case SLURM_LIMITS -> new JobRequest.SlurmLimits(job, text);

@@ -31,6 +31,7 @@ public sealed interface JobRequest {
                 || this instanceof Explain
                 || this instanceof Migrate
                 || this instanceof DrainPlan
+                || this instanceof Readiness
                 || this instanceof Resolve
                 || this instanceof OfStorage
                 || this instanceof Reboot;
@@ -43,6 +44,7 @@ public sealed interface JobRequest {
                 || this instanceof CancelHandover
                 || this instanceof Preempt
                 || this instanceof SurveySlurm
+                || this instanceof Readiness
                 || this instanceof Reboot
                 || this instanceof Drain drain && drain.options.hibernates
                 || this instanceof DrainPlan plan && plan.options.hibernates);
@@ -106,6 +108,9 @@ public sealed interface JobRequest {
 
     /** Lists the processes of users that Fulcrum does not manage. */
     record Unmanaged() implements JobRequest {}
+
+    /** Surveys the jobs of the node. All nodes mount the file systems of {@code sharedDirectories}. */
+    record Readiness(List<String> sharedDirectories) implements JobRequest {}
 
     /** Lists the jobs as a console needs them. */
     record Overview() implements JobRequest {}

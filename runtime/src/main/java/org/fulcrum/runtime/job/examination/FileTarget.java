@@ -33,6 +33,11 @@ public interface FileTarget {
         return false;
     }
 
+    /** Returns whether the job is judged as if it had been protected from its start. */
+    default boolean assumesGuard() {
+        return false;
+    }
+
     /** Returns a destination that is not chosen yet. It shares all files, except the usual scratch directories. */
     static FileTarget unknown(List<String> scratchDirectories) {
         return _ -> Sharing.by(path -> path.equals("/var/tmp") || !scratchDirectories.contains(path));

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartLink;
@@ -33,6 +35,8 @@ import org.fulcrum.runtime.platform.JobUser;
 public final class JobExaminer implements AutoCloseable {
     /** Files have coarse times, and a caller creates the job's output and script just before the job. */
     private static final long START_TOLERANCE_MILLIS = 2_000;
+
+    private static final int ATTEMPTS = 3;
 
     private final Node node;
     private final Job job;
@@ -163,7 +167,7 @@ public final class JobExaminer implements AutoCloseable {
             if (target.staysOnNode()) {
                 RollbackChecks.check(inventory);
             }
-            if (target.staysOnNode() && job.keeperPid() == 0) {
+            if (target.staysOnNode() && job.keeperPid() == 0 && !target.assumesGuard()) {
                 InPlaceChecks.check(inventory);
             }
             if (!isFrozen) {
@@ -188,8 +192,32 @@ public final class JobExaminer implements AutoCloseable {
         }
     }
 
+    /**
+     * Examines a running job, which changes meanwhile. So a blocker counts only if three examinations find it.
+     *
+     * @param waitsForHashes whether both sides get 10 s to compute the hashes of files
+     */
+    public Examination examineRepeatedly(Supplier<Set<Integer>> members, boolean waitsForHashes) throws IOException {
+        Optional<JobFindings> earlier = Optional.empty();
+        for (int attempt = 1; ; attempt++) {
+            Examination result = examine(members.get(), waitsForHashes && attempt == 1, false);
+            try {
+                earlier.ifPresent(result.inventory().findings()::retainBlockersOf);
+                if (attempt == ATTEMPTS || Verdict.of(result.reasons(), 0, 0).possible()) {
+                    checkIdentity(result);
+                    return result;
+                }
+            } catch (IOException | RuntimeException e) {
+                result.close();
+                throw e;
+            }
+            earlier = Optional.of(result.inventory().findings());
+            result.close();
+        }
+    }
+
     /** Adds the warnings that are too expensive for the pause. */
-    public void checkIdentity(Examination found) throws IOException {
+    private void checkIdentity(Examination found) throws IOException {
         JobInventory inventory = found.inventory();
         HostNames hostNames =
                 job.isPart() ? new HostNames("localhost", List.of()) : HostNames.ofNode(); // a part keeps its names

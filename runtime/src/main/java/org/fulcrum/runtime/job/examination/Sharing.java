@@ -4,7 +4,9 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 
 import java.util.Set;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 
 /** Knows which files a job finds again at its destination. */
 public interface Sharing {
@@ -28,6 +30,18 @@ public interface Sharing {
 
     /** Names the directories in which the job would notice a new file. */
     default void avoid(Set<String> watchedDirectories) {}
+
+    /**
+     * Guesses without another node. The file systems of networks count as shared, and so do those on some devices. A
+     * reboot may empty /tmp, even if it is on such a device.
+     */
+    static Sharing guess(UserAgent agent, Set<Long> sharedDevices) {
+        return by(path -> FileCalls.isOnNetwork(agent, path)
+                || !FileCalls.isIn(path, "/tmp")
+                        && FileStatus.of(agent, path)
+                                .filter(status -> sharedDevices.contains(status.device()))
+                                .isPresent());
+    }
 
     /** Returns the answers that follow from a rule for paths. */
     static Sharing by(Predicate<String> isShared) {

@@ -127,9 +127,7 @@ abstract class ImageDestination implements JobDestination {
             return staysOnNode() ? context.provenDirectories().extend(ofJob, proof, true) : proof;
         }
         Optional<Long> device = FileStatus.of(agent, store.directory() + "/.").map(FileStatus::device);
-        Sharing guess = Sharing.by(path -> FileCalls.isOnNetwork(ofJob, path)
-                || !FileCalls.isIn(path, "/tmp")
-                        && FileStatus.of(ofJob, path).map(FileStatus::device).equals(device));
+        Sharing guess = Sharing.guess(ofJob, device.map(Set::of).orElse(Set.of()));
         return context.provenDirectories().extend(ofJob, guess, false);
     }
 

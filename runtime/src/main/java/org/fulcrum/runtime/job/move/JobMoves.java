@@ -71,6 +71,9 @@ public interface JobMoves extends JobTransport {
     /** Continues the moves of earlier runtimes, and accepts jobs from now on. Must be called once, before any move. */
     void start(JobHome home);
 
+    /** Returns the checks of a job that only read. */
+    JobInspection inspectionOf(Job job);
+
     /** Returns the orders for stored jobs. */
     JobStorage storage();
 

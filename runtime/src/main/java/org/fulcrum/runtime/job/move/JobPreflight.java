@@ -15,7 +15,6 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenJob;
 import org.fulcrum.runtime.job.examination.Examination;
@@ -41,16 +40,12 @@ import org.fulcrum.runtime.precopy.WriteSampler;
  */
 public final class JobPreflight implements AutoCloseable {
 
-    /** A running job changes while it is examined. A blocker counts only if this many examinations find it. */
-    private static final int ATTEMPTS = 3;
-
     private static final int MAX_PROCESSES = 4_096;
 
     /** Rough time in the pause for listing and creating one scratch entry, without its bytes. */
     private static final double ENTRY_MILLIS = 0.2;
 
-    private static final WatchedThread.Limits LIMITS =
-            new WatchedThread.Limits(Duration.ofSeconds(10), Duration.ofMinutes(5));
+    static final WatchedThread.Limits LIMITS = new WatchedThread.Limits(Duration.ofSeconds(10), Duration.ofMinutes(5));
 
     /** The transfer may take any time, and one fsync(2) may have to write much. */
     private static final WatchedThread.Limits TRANSFER_LIMITS =
@@ -83,15 +78,7 @@ public final class JobPreflight implements AutoCloseable {
         batchSystem = context.home().batchSystemOf(job);
         List<String> scratch = context.home().scratchDirectories();
         examiner = new JobExaminer(
-                new JobExaminer.Node(
-                        context.programs(),
-                        context.moves().hashes(),
-                        scratch,
-                        () -> context.neighbours().of(job),
-                        () -> context.pumps().snapshot(job.id()),
-                        Optional.of(context.moves().mailboxes()),
-                        context.networkOf(job).map(network -> network),
-                        context.neighbours().sharesScratch(job)),
+                nodeOf(context, job),
                 job,
                 batchSystem,
                 options.nohup(),
@@ -99,6 +86,23 @@ public final class JobPreflight implements AutoCloseable {
         thread = new WatchedThread(
                 "examine " + job.id(),
                 () -> target.filter(JobDestination::isWaiting).isPresent());
+    }
+
+    static JobExaminer.Node nodeOf(JobContext context, Job job) {
+        return new JobExaminer.Node(
+                context.programs(),
+                context.moves().hashes(),
+                context.home().scratchDirectories(),
+                () -> context.neighbours().of(job),
+                () -> context.pumps().snapshot(job.id()),
+                Optional.of(context.moves().mailboxes()),
+                context.networkOf(job).map(network -> network),
+                context.neighbours().sharesScratch(job));
+    }
+
+    static Optional<Reason> sizeBlocker(Set<Integer> members) {
+        return Optional.of(Obstacle.PROCESS.blocker("the job has more than " + MAX_PROCESSES + " processes"))
+                .filter(_ -> members.size() > MAX_PROCESSES);
     }
 
     JobMoves.Options options() {
@@ -169,36 +173,27 @@ public final class JobPreflight implements AutoCloseable {
                     .map(MoveCost::bytes)
                     .orElse(findings.bytes());
         }
-        if (members.size() > MAX_PROCESSES) {
-            reasons.add(Obstacle.PROCESS.blocker("the job has more than " + MAX_PROCESSES + " processes"));
-        }
+        sizeBlocker(members).ifPresent(reasons::add);
         sharing = target.isPresent() || measures ? MemoryNeed.of(members) : sharing;
         sharing.warning().ifPresent(reasons::add);
         bytes = Math.max(0, bytes - sharing.savedBytes());
         List<Reason> answer = offer(members, bytes);
         reasons.addAll(answer);
         boolean isAccepted = Verdict.of(answer, 0, 0).possible();
-        Optional<JobFindings> earlier = Optional.empty();
         int entries = 0;
-        for (int attempt = 1; isAccepted && attempt <= ATTEMPTS; attempt++) {
+        if (isAccepted) {
             try (Examination result =
-                    examiner.examine(context.home().members(job), waitsForHashes && attempt == 1, false)) {
-                earlier.ifPresent(result.inventory().findings()::retainBlockersOf);
-                earlier = Optional.of(result.inventory().findings());
-                if (attempt == ATTEMPTS || Verdict.of(result.reasons(), 0, 0).possible()) {
-                    examiner.checkIdentity(result);
-                    result.reasons().stream().map(JobPreflight::beforeFreeze).forEach(reasons::add);
-                    reasons.addAll(offerWithFiles(members, bytes, result));
-                    bytes += result.fileBytes(false);
-                    entries = result.scratch().size();
-                    largeFileBytes = SharedCopies.largeFiles(result).stream()
-                                    .mapToLong(file -> file.status().usedBytes())
-                                    .sum()
-                            + ScratchCopies.largeEntries(result).stream()
-                                    .mapToLong(ScratchEntry::usedBytes)
-                                    .sum();
-                    break;
-                }
+                    examiner.examineRepeatedly(() -> context.home().members(job), waitsForHashes)) {
+                result.reasons().stream().map(JobPreflight::beforeFreeze).forEach(reasons::add);
+                reasons.addAll(offerWithFiles(members, bytes, result));
+                bytes += result.fileBytes(false);
+                entries = result.scratch().size();
+                largeFileBytes = SharedCopies.largeFiles(result).stream()
+                                .mapToLong(file -> file.status().usedBytes())
+                                .sum()
+                        + ScratchCopies.largeEntries(result).stream()
+                                .mapToLong(ScratchEntry::usedBytes)
+                                .sum();
             }
         }
         MemoryUse memory = measures && isAccepted ? WriteSampler.measure(members) : WriteSampler.assume(members);

@@ -39,6 +39,7 @@ import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobDestination;
 import org.fulcrum.runtime.job.move.JobHome;
+import org.fulcrum.runtime.job.move.JobInspection;
 import org.fulcrum.runtime.job.move.JobMove;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobPreflight;
@@ -173,6 +174,11 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
 
     private JobContext context() {
         return started.orElseThrow().context();
+    }
+
+    @Override
+    public JobInspection inspectionOf(Job job) {
+        return JobInspection.of(context(), job);
     }
 
     @Override

@@ -78,6 +78,7 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case JobRequest.SlurmLimits r -> on(Action.NODE_REQUEST, node, "limits of job " + r.job());
             case JobRequest.ListJobs _, JobRequest.Identify _, JobRequest.Overview _, JobRequest.ListStored _ ->
                 on(Action.VIEW, node, "jobs");
+            case JobRequest.Readiness _ -> on(Action.DRAIN_PLAN, node, "survey");
             case JobRequest.SurveySlurm _ -> on(Action.VIEW, node, "Slurm");
             case JobRequest.Explain(JobRequest.Move move) -> on(Action.EXPLAIN, node, move.pid(), "job " + move.job());
             case JobRequest.Migrate r ->

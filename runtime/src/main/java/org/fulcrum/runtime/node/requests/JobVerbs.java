@@ -7,6 +7,8 @@ import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;
+import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 
@@ -49,6 +51,11 @@ record JobVerbs(
             case "job-drain" -> drain.drain();
             case "job-drain-plan" -> drain.plan();
             case "job-drain-state" -> drain.state();
+            case "job-readiness" ->
+                LocalReplies.ok(
+                        "survey",
+                        JobJson.GSON.toJsonTree(
+                                DaemonSurvey.ofSite(site, fields.flag("local"), fields.texts("shared"))));
             case "job-unmanaged" -> drain.unmanaged();
             default -> throw new OperatorException("unknown-verb", "no such verb: " + verb);
         };

@@ -9,7 +9,6 @@ import java.util.Set;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.InterimGroup;
 import org.fulcrum.runtime.slurm.JobGroups;
@@ -70,8 +69,7 @@ public record MachineSlurm(String self, SlurmWatch watch, StatusLinks statusLink
 
     @Override
     public String script(SlurmSettings settings, String slurmId) {
-        return KernelFiles.read(
-                settings.spoolDirectory(self).resolve("job%05d".formatted(Long.parseLong(slurmId)), "slurm_script"));
+        return settings.batchScript(self, slurmId);
     }
 
     @Override

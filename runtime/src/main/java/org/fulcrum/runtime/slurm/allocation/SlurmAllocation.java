@@ -6,12 +6,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.BatchProxy;
 
 /**
  * The share of a Slurm job on this node, as its proxy or holder shows it. Asks no controller, unless stated.
  * Thread-safe.
  */
 public interface SlurmAllocation {
+    /** Returns the allocation of a task on this machine. */
+    static SlurmAllocation of(BatchProxy task) {
+        return new ProxyAllocation(task);
+    }
+
     /** Returns the id of the Slurm job. */
     String slurmId();
 

@@ -41,7 +41,7 @@ record RequeueCheck(
         Optional<Duration> idleLimit,
         boolean startsSteps) {
     private static final String ADVICE = "; next time, submit it with FULCRUM_NETWORK=on";
-    private static final String AS_GUESTS = "; its processes can still move as guests";
+    static final String AS_GUESTS = "; its processes can still move as guests";
 
     /** With {@code enable_stepmgr}, this variable names the node that manages the steps of a job. */
     private static final String STEP_MANAGER = "SLURM_STEPMGR";
@@ -54,9 +54,8 @@ record RequeueCheck(
     }
 
     /** Does the checks that need no controller. */
-    static SlurmAllocation localChecks(SlurmContext context, Job job) throws OperatorException {
-        SlurmAllocation proxy = context.local()
-                .allocationOf(job)
+    static SlurmAllocation localChecks(RequeueFacts context, Job job) throws OperatorException {
+        SlurmAllocation proxy = context.allocationOf(job)
                 .orElseThrow(() -> refusal(
                         job,
                         "has no batch script with Fulcrum's proxy on this node; see docs/administrators/slurm.md"
@@ -67,7 +66,7 @@ record RequeueCheck(
         if (proxy.hasRunningStep(job)) {
             throw refusal(job, "has a running srun" + (job.isPart() ? "" : ADVICE) + AS_GUESTS);
         }
-        Optional<Integer> stray = proxy.strayProcess(() -> context.jobs().members(job));
+        Optional<Integer> stray = proxy.strayProcess(() -> context.members(job));
         if (stray.isPresent()) {
             throw refusal(job, "has process " + stray.get() + ", which is no part of job " + job.id() + AS_GUESTS);
         }
@@ -77,7 +76,7 @@ record RequeueCheck(
     /**
      * Does all checks, and throws the first obstacle. {@code maxAge} applies to the answers about the whole cluster.
      */
-    static RequeueCheck of(SlurmContext context, Job job, Duration maxAge) throws OperatorException, IOException {
+    static RequeueCheck of(RequeueFacts context, Job job, Duration maxAge) throws OperatorException, IOException {
         SlurmJob slurmJob = context.slurm()
                 .job(job.slurmId())
                 .filter(found -> found.owner().uid() == job.uid())
@@ -101,7 +100,7 @@ record RequeueCheck(
         if (slurmJob.isPreempted() && lastStepSeconds >= slurmJob.times().preemptSeconds() - CLOCK_SKEW_SECONDS) {
             throw refusal(job, "must start again, because the preemption may have killed its srun" + ADVICE);
         }
-        String script = job.isPart() ? "" : context.local().script(settings, job.slurmId());
+        String script = job.isPart() ? "" : context.script(settings, job.slurmId());
         boolean startsSteps = lastStepSeconds != 0
                 || HandoverWarnings.containsSrun(script)
                 || Ticket.of(slurmJob)

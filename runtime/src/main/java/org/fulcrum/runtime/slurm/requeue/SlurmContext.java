@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.slurm.requeue;
 
+import java.util.Optional;
+import java.util.Set;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
@@ -7,17 +10,21 @@ import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.lifecycle.ports.StoredImages;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.LocalSlurm;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.work.NodeClock;
 
 /** The parts of the node that all steps of Slurm jobs use. Thread-safe. */
-record SlurmContext(JobPorts ports, SlurmPorts slurmPorts, StoredImages images, ClusterFacts cluster) {
-    String self() {
+record SlurmContext(JobPorts ports, SlurmPorts slurmPorts, StoredImages images, ClusterFacts cluster)
+        implements RequeueFacts {
+    @Override
+    public String self() {
         return ports.self();
     }
 
-    NodeClock clock() {
+    @Override
+    public NodeClock clock() {
         return ports.clock();
     }
 
@@ -33,12 +40,28 @@ record SlurmContext(JobPorts ports, SlurmPorts slurmPorts, StoredImages images, 
         return ports.jobs();
     }
 
-    SlurmController slurm() {
+    @Override
+    public SlurmController slurm() {
         return slurmPorts.slurm();
     }
 
     LocalSlurm local() {
         return slurmPorts.local();
+    }
+
+    @Override
+    public Optional<SlurmAllocation> allocationOf(Job job) {
+        return local().allocationOf(job);
+    }
+
+    @Override
+    public Set<Integer> members(Job job) {
+        return jobs().members(job);
+    }
+
+    @Override
+    public String script(SlurmSettings settings, String slurmId) {
+        return local().script(settings, slurmId);
     }
 
     Tickets tickets() {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
@@ -43,9 +44,16 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
 
     private final String self;
     private final Job job;
+    private final Supplier<Optional<BatchProxy>> task;
     private List<Path> keeperGroups = List.of();
 
     SlurmParticipant(String self, Job job) {
+        this(self, job, () -> BatchProxy.find(self, job));
+    }
+
+    /** {@code task} returns the proxy, or the process that a survey takes for it. */
+    SlurmParticipant(String self, Job job, Supplier<Optional<BatchProxy>> task) {
+        this.task = task;
         this.self = self;
         this.job = job;
     }
@@ -64,7 +72,7 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
     /** The proxy and its parent, which is slurmstepd. */
     @Override
     public Set<Integer> standIns() {
-        return BatchProxy.find(self, job).stream()
+        return task.get().stream()
                 .flatMap(proxy -> Stream.concat(Stream.of(proxy.pid()), ProcFs.parent(proxy.pid()).stream()))
                 .collect(Collectors.toSet());
     }
@@ -81,7 +89,7 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
 
     @Override
     public OptionalInt mountModel() {
-        return BatchProxy.find(self, job).filter(proxy -> proxy.hasOwnMounts(JobUnits.parent())).stream()
+        return task.get().filter(proxy -> proxy.hasOwnMounts(JobUnits.parent())).stream()
                 .mapToInt(BatchProxy::pid)
                 .findFirst();
     }

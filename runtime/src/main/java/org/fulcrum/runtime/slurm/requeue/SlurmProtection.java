@@ -23,7 +23,7 @@ public final class SlurmProtection {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlurmProtection.class);
     private static final Duration SETTINGS_AGE = Duration.ofSeconds(10);
-    private static final String SRUN = "srun, whose tasks run outside the job";
+    static final String SRUN = "srun, whose tasks run outside the job";
 
     private final SlurmContext context;
     private final ProtectedEnds ends;

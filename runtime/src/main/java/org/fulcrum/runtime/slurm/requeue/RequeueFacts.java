@@ -1,0 +1,27 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.util.Optional;
+import java.util.Set;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.work.NodeClock;
+
+/** The sources that a {@link RequeueCheck} reads. A survey provides them without a daemon. */
+interface RequeueFacts {
+    String self();
+
+    NodeClock clock();
+
+    SlurmController slurm();
+
+    ClusterFacts cluster();
+
+    Optional<SlurmAllocation> allocationOf(Job job);
+
+    Set<Integer> members(Job job);
+
+    /** Returns the text of a batch script. */
+    String script(SlurmSettings settings, String slurmId);
+}

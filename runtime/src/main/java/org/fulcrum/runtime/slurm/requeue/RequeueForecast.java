@@ -1,0 +1,155 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.readiness.Prospect;
+import org.fulcrum.runtime.job.BatchSystem;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.member.config.SlurmRules;
+import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.Recent;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.work.NodeClock;
+
+/**
+ * Applies the checks of handovers and of protection to a Slurm job, without a daemon. Only reads.
+ *
+ * @param task the job's proxy, or the first process of a script without one; empty if the node has neither
+ * @param members returns the processes of the job
+ */
+public record RequeueForecast(
+        String self,
+        NodeClock clock,
+        SlurmController slurm,
+        SlurmSettings settings,
+        SlurmJob slurmJob,
+        Job job,
+        Optional<BatchProxy> task,
+        Supplier<Set<Integer>> members) {
+    /**
+     * What Slurm allows for a job.
+     *
+     * @param needsStorage whether a migration goes through the checkpoint directory
+     */
+    public record Result(Prospect migrate, Prospect hibernate, Prospect protect, boolean needsStorage) {}
+
+    /** Returns Slurm's part in the examination of the job's processes. */
+    public BatchSystem batchSystem() {
+        return new SlurmParticipant(self, job, () -> task);
+    }
+
+    /** Makes the checks. {@code canStore} is true if the node has a checkpoint directory. */
+    public Result check(boolean canStore) {
+        Facts facts = new Facts();
+        Optional<String> tracking = settings.trackingObstacle().map(SlurmSettings.Problem::describe);
+        if (tracking.isPresent()) {
+            return new Result(blockedBy(tracking), blockedBy(tracking), blockedBy(tracking), false);
+        }
+        Prospect protect = blockedBy(protectionObstacle(facts));
+        if (task.isEmpty()
+                && RequeueCheck.obstacle(slurmJob, job.parts().size(), clock.epochMillis())
+                        .isEmpty()) {
+            Prospect unknown = Prospect.unknown("its batch script was not found on its node");
+            return new Result(unknown, unknown, protect.and(unknown), false);
+        }
+        try {
+            RequeueCheck check = RequeueCheck.of(facts, job, Duration.ZERO);
+            Prospect hibernate = Prospect.of(check.warnings());
+            return new Result(hibernate.and(migration(check, canStore)), hibernate, protect, check.needsStorage());
+        } catch (OperatorException e) {
+            return new Result(refusal(e), refusal(e), protect, false);
+        } catch (IOException e) {
+            Prospect unknown = Prospect.unknown(Failures.describe(e));
+            return new Result(unknown, unknown, protect, false);
+        }
+    }
+
+    private static Prospect migration(RequeueCheck check, boolean canStore) {
+        try {
+            check.requireMovable(canStore);
+            return Prospect.of(check.powerSavingBlocker(0).filter(_ -> !check.needsStorage()).stream()
+                    .toList());
+        } catch (OperatorException e) {
+            return refusal(e);
+        }
+    }
+
+    private Optional<String> protectionObstacle(Facts facts) {
+        Optional<SlurmAllocation> allocation = facts.allocationOf(job);
+        return SlurmProtection.obstacle(
+                        slurmJob,
+                        job.isPart(),
+                        allocation
+                                .map(found -> RequeueCheck.keepsOutput(found, settings))
+                                .orElse(true),
+                        facts.script(settings, job.slurmId()),
+                        clock.epochMillis())
+                .or(() -> allocation
+                        .filter(found -> found.hasRunningStep(job))
+                        .map(_ -> "it runs " + SlurmProtection.SRUN));
+    }
+
+    /** Returns whether the job would get a job network from its variable or from its partition. */
+    public boolean wantsNetwork(SlurmRules rules) {
+        return task.map(SlurmAllocation::of)
+                .filter(found -> NetworkStarts.isWanted(found, rules))
+                .isPresent();
+    }
+
+    private static Prospect blockedBy(Optional<String> obstacle) {
+        return Prospect.of(obstacle.map(Obstacle.SLURM::blocker).stream().toList());
+    }
+
+    private static Prospect refusal(OperatorException refused) {
+        return refused.code().equals(Obstacle.SLURM.code())
+                ? blockedBy(Optional.of(Failures.describe(refused).replace(RequeueCheck.AS_GUESTS, "")))
+                : Prospect.unknown("it is changing its allocation");
+    }
+
+    private final class Facts implements RequeueFacts {
+        @Override
+        public String self() {
+            return self;
+        }
+
+        @Override
+        public NodeClock clock() {
+            return clock;
+        }
+
+        @Override
+        public SlurmController slurm() {
+            return slurm;
+        }
+
+        @Override
+        public ClusterFacts cluster() {
+            return new ClusterFacts(
+                    new Recent<>(() -> settings), new Recent<>(slurm::partitions), new Recent<>(slurm::nodes));
+        }
+
+        @Override
+        public Optional<SlurmAllocation> allocationOf(Job examined) {
+            return task.map(SlurmAllocation::of);
+        }
+
+        @Override
+        public Set<Integer> members(Job examined) {
+            return members.get();
+        }
+
+        @Override
+        public String script(SlurmSettings current, String slurmId) {
+            return current.batchScript(self, slurmId);
+        }
+    }
+}
