@@ -42,6 +42,7 @@ import org.fulcrum.runtime.cli.setup.KeyVerb;
 import org.fulcrum.runtime.cli.setup.NodeRunner;
 import org.fulcrum.runtime.cli.setup.NodeVerb;
 import org.fulcrum.runtime.cli.setup.ReloadVerb;
+import org.fulcrum.runtime.cli.slurm.SlurmVerb;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -108,6 +109,7 @@ public final class CommandTree {
         verbs.put("reload", ReloadVerb::new);
         verbs.put("doctor", DoctorVerb::new);
         verbs.put("survey", SurveyVerb::new);
+        verbs.put("slurm", SlurmVerb::new);
         verbs.put("run", () -> passingOptionsOn(new RunVerb()));
         verbs.put("mpirun", () -> passingOptionsOn(new MpirunVerb()));
         verbs.put("status", StatusVerb::new);

@@ -11,7 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** The text of a script that Slurm runs at the start or at the end of an allocation. */
-record EpilogScript(String text) {
+public record EpilogScript(String text) {
     private static final String PROGRAM = "fulcrum-slurm";
     private static final int MAX_BYTES = 1 << 20;
     private static final Pattern COMMENT = Pattern.compile("(?m)(?:^|(?<=\\s))#.*$");
@@ -29,11 +29,17 @@ record EpilogScript(String text) {
     }
 
     /** Returns whether the first line names a shell with the syntax of sh. */
-    boolean isShellScript() {
+    public boolean isShellScript() {
         return SHELL.matcher(text).lookingAt();
     }
 
-    boolean mentionsProxy() {
+    /** Returns whether the script names the program outside of comments. */
+    public boolean callsProxy() {
+        return CALL.matcher(COMMENT.matcher(text).replaceAll("")).find();
+    }
+
+    /** Returns whether the script names the program, if only in a comment. */
+    public boolean mentionsProxy() {
         return text.contains(PROGRAM);
     }
 
@@ -42,7 +48,7 @@ record EpilogScript(String text) {
      * path. A comment with the name of the program declares the script harmless, unless the comment is a disabled
      * guard.
      */
-    Optional<String> flaw() {
+    public Optional<String> flaw() {
         String code = COMMENT.matcher(text).replaceAll("");
         List<MatchResult> calls = CALL.matcher(code).results().toList();
         if (calls.isEmpty()) {

@@ -85,6 +85,15 @@ public record SlurmSettings(Map<String, String> values) {
                         "set ProctrackType=proctrack/cgroup"));
     }
 
+    /** Returns the setting that hides the resources of jobs from Fulcrum. */
+    public Optional<Problem> taskPluginProblem() {
+        return get("TaskPlugin").contains("cgroup")
+                ? Optional.empty()
+                : Optional.of(new Problem(
+                        "without task/cgroup, Fulcrum sees neither the CPUs nor the memory limit of a job",
+                        "add task/cgroup to TaskPlugin, with ConstrainCores=yes and ConstrainRAMSpace=yes"));
+    }
+
     /** Returns the scripts that could harm a job that is still on its node after the requeue. Runs on that node. */
     public List<Problem> epilogObstacles(String node) {
         return Stream.of("Epilog", "TaskEpilog")
@@ -204,7 +213,7 @@ public record SlurmSettings(Map<String, String> values) {
     /**
      * Expands a pattern in the last part of a path. Returns the path itself if it is no pattern, or cannot be expanded.
      */
-    private static List<Path> matches(Path pattern) {
+    public static List<Path> matches(Path pattern) {
         String name = String.valueOf(pattern.getFileName());
         if (!name.matches(".*[*?\\[].*")) {
             return List.of(pattern);

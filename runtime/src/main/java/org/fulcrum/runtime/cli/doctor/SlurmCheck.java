@@ -19,7 +19,6 @@ import org.fulcrum.runtime.slurm.SlurmSettings;
 /** Checks how a node works with Slurm. Reports nothing on a machine without Slurm. */
 record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
     private static final String CHECK = "slurm";
-    private static final String MANUAL = "follow docs/administrators/slurm.md";
 
     void run() {
         boolean hasDaemon = SlurmController.hasLocalDaemon();
@@ -51,16 +50,16 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
                 CHECK,
                 "Slurm " + settings.get("SLURM_VERSION")
                         + " knows this node; guests use only what it has not allocated"));
-        warnIf(
-                !settings.get("TaskPlugin").contains("cgroup"),
-                "without task/cgroup, Fulcrum sees neither the CPUs nor the memory limit of a job",
-                "add task/cgroup to TaskPlugin, with ConstrainCores=yes and ConstrainRAMSpace=yes");
+        settings.taskPluginProblem().ifPresent(problem -> warnIf(true, problem.text(), problem.fix()));
         if (!settings.hasProlog(config.name())) {
             results.accept(Level.NOTE.of(
                     CHECK, "a job may start while guests are still leaving", "let the Prolog run fulcrum-slurm"));
         }
         if (!settings.get("JobSubmitPlugins").contains("lua")) {
-            results.accept(Level.NOTE.of(CHECK, "Slurm jobs cannot change their node", "to allow this, " + MANUAL));
+            results.accept(Level.NOTE.of(
+                    CHECK,
+                    "Slurm jobs cannot change their node",
+                    "to allow this, run `fulcrum slurm enable` on the controller"));
             return;
         }
         List<SlurmSettings.Problem> problems =

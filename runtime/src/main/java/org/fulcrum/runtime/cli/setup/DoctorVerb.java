@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.cli.setup;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,13 +9,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.cli.doctor.DiagnosisFormat;
 import org.fulcrum.runtime.cli.doctor.Doctor;
 import org.fulcrum.runtime.cli.text.ExitStatus;
 import org.fulcrum.runtime.cli.text.SeedConverter;
 import org.fulcrum.runtime.cli.text.Verb;
 import org.fulcrum.runtime.cluster.message.Seed;
-import org.fulcrum.runtime.member.config.Diagnosis;
 import org.fulcrum.runtime.member.config.Diagnosis.Level;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +72,9 @@ public final class DoctorVerb implements Callable<Integer> {
         Doctor doctor = new Doctor(Objects.requireNonNullElseGet(config, DefaultPaths::config), result -> {
             levels.add(result.level());
             if (json) {
-                results.add(toJson(result));
+                results.add(DiagnosisFormat.toJson(result));
             } else {
-                print(out, result);
+                DiagnosisFormat.print(out, result);
             }
         });
         doctor.run(Optional.ofNullable(first));
@@ -91,21 +89,5 @@ public final class DoctorVerb implements Callable<Integer> {
                     Collections.frequency(levels, Level.ERROR), Collections.frequency(levels, Level.WARNING));
         }
         return levels.contains(Level.ERROR) ? ExitStatus.REFUSED : ExitStatus.DONE;
-    }
-
-    private static void print(PrintWriter out, Diagnosis result) {
-        out.printf("%-8s %-13s %s%n", result.level().word(), result.check(), PlainText.of(result.text()));
-        if (!result.fix().isEmpty()) {
-            out.printf("%22s fix: %s%n", "", result.fix());
-        }
-    }
-
-    private static JsonObject toJson(Diagnosis result) {
-        JsonObject object = new JsonObject();
-        object.addProperty("level", result.level().word());
-        object.addProperty("check", result.check());
-        object.addProperty("text", result.text());
-        object.addProperty("fix", result.fix());
-        return object;
     }
 }

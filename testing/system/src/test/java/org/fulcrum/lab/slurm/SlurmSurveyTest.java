@@ -236,6 +236,45 @@ class SlurmSurveyTest extends SlurmSite {
     }
 
     @Test
+    void onlyDaemonsJudgeTheJobsThatFulcrumHasChanged() throws Exception {
+        BatchJob moved = new BatchJob(lab, "-p crowd --mem 100 -w n2", WAIT);
+        moved.migrate("n1").requireSuccess();
+        moved.awaitSettled();
+        List<BatchJob> jobs = List.of(
+                moved,
+                new BatchJob(lab, "-p crowd --mem 100 --export ALL,FULCRUM_PROTECT=1h", WAIT),
+                new BatchJob(
+                        lab,
+                        "-p crowd --mem 100 -N 2 --ntasks-per-node 1 --export ALL,FULCRUM_NETWORK=on",
+                        "srun sh -c '" + WAIT + "'"));
+        String pid = BatchJob.shell(
+                lab,
+                "n3",
+                "cd /; " + AS_USER + "fulcrum run --no-auto -- sleep 900 </dev/null >/dev/null 2>&1 & echo $!");
+        try {
+            awaitText("slurm/" + jobs.getLast().id() + " nobody 2 2 yes yes no", "fulcrum survey | tr -s ' '");
+            awaitText(" nobody 1 1 yes yes yes", "fulcrum survey --local | tr -s ' '");
+            JsonObject ofDaemons =
+                    JsonParser.parseString(run("fulcrum survey --json")).getAsJsonObject();
+            JsonObject survey = withoutDaemons(() -> surveyEachNode(""));
+            for (BatchJob job : jobs) {
+                assertContains("yes yes ", answers(reportOf(ofDaemons, job)));
+                assertEquals("unknown unknown unknown", answers(reportOf(survey, job)));
+            }
+            assertContains("outside these jobs", survey.toString());
+        } finally {
+            run("kill " + pid);
+        }
+        NodeRuntime stopped = new NodeRuntime(lab, "n2");
+        stopped.terminateForRestart();
+        stopped.awaitEnd();
+        String partial = attempt("fulcrum survey; echo status $?");
+        stopped.start("n1", "n3");
+        assertContains("n2: not surveyed: ", partial);
+        assertContains("status 3", partial);
+    }
+
+    @Test
     void siteWithoutFulcrumGetsTheSameAnswersAsRootAndNoYesAsUser() throws Exception {
         Path plugin = lab.stateDirectory().resolve("slurm/job_submit.lua");
         String original = Files.readString(plugin);
