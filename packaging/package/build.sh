@@ -23,7 +23,7 @@ describe() {
     fulcrum-node)
       summary='node and command line of Fulcrum'
       deb_depends='libssl3' deb_suggests='openmpi-bin, passt, bash-completion'
-      rpm_requires='libssl.so.3()(64bit), libcrypto.so.3()(64bit), coreutils, findutils, util-linux' rpm_suggests='openmpi, passt, bash-completion'
+      rpm_requires='libssl.so.3()(64bit), libcrypto.so.3()(64bit), coreutils, diffutils, findutils, util-linux' rpm_suggests='openmpi, passt, bash-completion'
       ;;
     fulcrum-console)
       summary='graphical console of Fulcrum'
