@@ -80,9 +80,7 @@ public final class SlurmJobs {
                         context.controller().observe(job, running -> running.with(RunningJob.Mark.INHERITED, true)));
         context.controller().addRule(SlurmRule.END, ends::decide);
         if (context.local().isInstalled()) {
-            if (context.areLeaving()) {
-                rooms.takeOver();
-            }
+            rooms.takeOver(); // the previous daemon may have died just after the end of a drain
             context.controller().addRule(SlurmRule.QUEUE, stored::tend);
             context.controller().addRule(SlurmRule.TIME, times::check);
             context.ports().observations().start(Observations.Kind.SLURM, this::observe);

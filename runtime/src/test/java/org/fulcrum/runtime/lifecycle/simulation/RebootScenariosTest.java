@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Simulates rolling reboots under a Slurm job on n1 and n2. */
+/** Simulates drains and rolling reboots under a Slurm job on n1 and n2. */
 class RebootScenariosTest {
     private static UserJob start(VirtualCluster cluster) {
         UserJob job = cluster.submit(2, false, 0);
@@ -59,6 +61,21 @@ class RebootScenariosTest {
             cluster.time.run(RebootUnderTest.KEEP_SECONDS * 1000L - 10_000);
             assertEquals(List.of(inSlurm(cluster, job).reservation()), cluster.slurm.model.leftovers());
             cluster.time.run(40_000);
+            assertEquals(List.of(), cluster.slurm.model.leftovers());
+        }
+    }
+
+    @Test
+    void placeholderOfADeadDaemonGoesAlthoughItsDrainHasEnded() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 2, true)) {
+            UserJob unusedJob = start(cluster);
+            cluster.machine("n1").setDrain(Optional.of(new JobDrainOrder(false, Optional.empty(), false)));
+            cluster.time.run(5_000);
+            assertEquals(List.of("fulcrum-room-n1"), cluster.slurm.model.leftovers());
+
+            cluster.machine("n1").setDrain(Optional.empty());
+            cluster.machine("n1").killDaemon(1_000);
+            cluster.time.run(5_000);
             assertEquals(List.of(), cluster.slurm.model.leftovers());
         }
     }
