@@ -131,8 +131,9 @@ final class Benches {
                     nodes -> SlurmOverhead.measure()),
             new NamedBench(
                     "reboot",
-                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 30 minutes",
-                    nodes -> RebootBench.measure()));
+                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 65 minutes",
+                    nodes -> Stream.concat(RebootBench.measure().stream(), RebootMix.measure().stream())
+                            .toList()));
 
     /** All benches, in the order in which they run. */
     static final List<NamedBench> ALL =
