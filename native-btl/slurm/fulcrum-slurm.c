@@ -4,9 +4,11 @@
  *   fulcrum-slurm                               as Prolog: waits until guests have made room for the job
  *   fulcrum-slurm leaving                       in an Epilog: succeeds while a job of the user is leaving this node
  *   fulcrum-slurm hold JOB                      as a task of the proxy's step: the holder of a part (holder.h)
- *   fulcrum-slurm INTERPRETER SCRIPT [ARGS...]  in the first line of a batch script: the proxy (proxy.h)
+ *   fulcrum-slurm INTERPRETER SCRIPT [ARGS...]  the proxy of a batch script (proxy.h)
+ *   bash -c CODE PATH INTERPRETER SCRIPT...     the same, through the link that the script's first line finds
  */
 #define _GNU_SOURCE
+#include <err.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +21,7 @@
 #include "proxy.h"
 
 /* The node itself waits 10 s for its guests. */
-enum { PROLOG_TIMEOUT_SECONDS = 12, EXIT_USAGE = 2 };
+enum { PROLOG_TIMEOUT_SECONDS = 12, EXIT_USAGE = 2, EXIT_CANNOT_EXECUTE = 126 };
 
 static void succeed(int unused)
 {
@@ -55,8 +57,24 @@ static void drop_marks_of_submitter(char **argv)
 	}
 }
 
+/* The first line of a script changes PATH to find this program; see job_submit.lua. */
+static __attribute__((noreturn)) void leave_first_line(char **words)
+{
+	if (*words[0] == '\0')
+		unsetenv("PATH");
+	else
+		setenv("PATH", words[0], true);
+	words[0] = "fulcrum-slurm";
+	execv("/proc/self/exe", words);
+	execv(words[1], words + 1);
+	err(EXIT_CANNOT_EXECUTE, "cannot start %s", words[1]);
+}
+
 int main(int argc, char **argv)
 {
+	unsetenv("FULCRUM_FALLBACK");
+	if (argc >= 6 && strcmp(argv[1], "-c") == 0)
+		leave_first_line(argv + 3);
 	if (argc == 1 && getenv("SLURM_JOB_ID") != NULL)
 		return make_room();
 	if (argc == 2 && strcmp(argv[1], "leaving") == 0)

@@ -182,7 +182,7 @@ static bool is_final(int status)
 /* Stands in for a script that has started in an earlier allocation. The node reports its status, unless it is down. */
 static __attribute__((noreturn)) void follow_moved_job(int signals, const char *id)
 {
-	time_t last_news = now_seconds();
+	time_t last_news = now_seconds(), last_answer = last_news;
 	bool has_arrived = false, has_holders = false;
 	int status = -1;
 
@@ -214,6 +214,9 @@ static __attribute__((noreturn)) void follow_moved_job(int signals, const char *
 		}
 		if (state.pid > 0 || state.is_moving)
 			last_news = now_seconds();
+		if (state.has_answered || has_arrived)
+			last_answer = now_seconds();
+		ticket_hold_if_abandoned(now_seconds() - last_answer);
 		if (now_seconds() - last_news > ARRIVAL_TIMEOUT_SECONDS)
 			errx(EX_UNAVAILABLE, "Fulcrum has not reported job %s for 30 min; its node may have died", id);
 		if (poll(&(struct pollfd){signals, POLLIN, 0}, 1, POLL_MILLIS) > 0)
@@ -259,8 +262,11 @@ void proxy_run(char **argv)
 	if (atoi(getenv("SLURM_TASK_PID") ?: "0") != getpid())
 		start_unmanaged(); /* the script has started itself again */
 	block_all_but_sigterm(&original_mask);
+	output_leave_side_files();
 	if (id == NULL && (id = ticket_awaited_job()) != NULL)
 		await_job(argv, id, ticket_is_of_restart() ? "restart" : "move");
+	if (id == NULL)
+		output_begin_again();
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, NULL);
 	prctl(PR_SET_NAME, "fulcrum-slurm"); /* BatchProxy.java searches this name */

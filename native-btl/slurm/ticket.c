@@ -21,13 +21,13 @@
 
 enum { ANSWER_TIMEOUT_MILLIS = 45000, FIRST_START_TIMEOUT_MILLIS = 3000, TIMEOUT_SECONDS = 1800, POLL_SECONDS = 2 };
 
-enum { CHECK_TIMEOUT_MILLIS = 10000, ID_BYTES = 64 };
+enum { CHECK_TIMEOUT_MILLIS = 10000, ID_BYTES = 64, HOLD_SECONDS = 300 };
 
 /* LATER means that the node works, but cannot decide yet. */
 enum reply { SILENCE, LATER, ANSWER };
 
 static char job[ID_BYTES], network_job[ID_BYTES];
-static bool restarts;
+static bool restarts, has_protected_ticket;
 
 static void take_id(char id[ID_BYTES], const char *text)
 {
@@ -81,6 +81,7 @@ static bool ask_slurm(void)
 		if (atol(line) != id)
 			continue;
 		has_answered = ticket == NULL || strstr(ticket, PROTECTED_TICKET) == NULL;
+		has_protected_ticket = !has_answered;
 		if (has_answered && ticket != NULL && strstr(ticket, CLOSED_TICKET) == NULL)
 			take_id(job, ticket + strlen(TICKET_PREFIX));
 	}
@@ -90,6 +91,20 @@ static bool ask_slurm(void)
 	return has_answered;
 }
 
+void ticket_hold_if_abandoned(time_t silent_seconds)
+{
+	/* For the last task of an array, the id of the job names all tasks. */
+	static const char command[] = "PATH=$PATH:/usr/bin:/usr/local/bin job=${SLURM_ARRAY_JOB_ID:+${SLURM_ARRAY_JOB_ID}_$SLURM_ARRAY_TASK_ID}; "
+				      "scontrol requeuehold \"${job:-$SLURM_JOB_ID}\" 2>/dev/null";
+	static time_t next_try_seconds = HOLD_SECONDS;
+
+	if (silent_seconds < HOLD_SECONDS) {
+		next_try_seconds = HOLD_SECONDS;
+	} else if (silent_seconds >= next_try_seconds) {
+		next_try_seconds = silent_seconds + (system(command) == 0 ? TIMEOUT_SECONDS : HOLD_SECONDS / 5);
+	}
+}
+
 static const char *await_decision(const char *verb)
 {
 	time_t last_news = time(NULL);
@@ -97,6 +112,8 @@ static const char *await_decision(const char *verb)
 
 	while ((reply = ask_node(verb, ANSWER_TIMEOUT_MILLIS)) == LATER || (reply == SILENCE && !ask_slurm())) {
 		last_news = reply == LATER ? time(NULL) : last_news;
+		if (has_protected_ticket)
+			ticket_hold_if_abandoned(time(NULL) - last_news);
 		if (time(NULL) - last_news > TIMEOUT_SECONDS)
 			errx(EX_UNAVAILABLE, "Fulcrum has not answered for 30 min, and the job may have run already");
 		sleep(POLL_SECONDS);

@@ -3,12 +3,16 @@
 #define FULCRUM_SLURM_TICKET_H
 
 #include <stdbool.h>
+#include <time.h>
 
 /*
  * Returns the id in Fulcrum of the job to wait for, or NULL. After a requeue, this asks the node, or else Slurm. If
  * neither answers for 30 min, the process ends, because a script must never run twice.
  */
 const char *ticket_awaited_job(void);
+
+/* Gives up the allocation of a job that has run before, and holds the job, if the node has been silent for 5 min. */
+void ticket_hold_if_abandoned(time_t silent_seconds);
 
 /* After ticket_awaited_job: returns the id that a new job gets if it must start in a job network, or NULL. */
 const char *ticket_network_job(void);

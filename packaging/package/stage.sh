@@ -33,6 +33,8 @@ stage_node() {
   gcc -O2 -s -std=gnu11 -Wall -Wextra -Werror -o "$home/bin/fulcrum" "$here/fulcrum.c"
   mkdir -p "$usr/bin" "$usr/../etc/fulcrum" # the key is copied there before the first start
   ln -s ../lib/fulcrum/bin/fulcrum{,-run,-mpirun,-self,-slurm} "$usr/bin/"
+  mkdir "$usr/lib/fulcrum-slurm"
+  ln -s ../fulcrum/bin/fulcrum-slurm "$usr/lib/fulcrum-slurm/bash" # see job_submit.lua
   add_java "$home" "$runtime_modules"
   env -i "$home/java/bin/java" -jar "$home/fulcrum-runtime.jar" --help >"$home/help.txt"
   # The caches stay valid in another directory while the jar keeps its size and time. dpkg and rpm preserve both.
@@ -42,7 +44,10 @@ stage_node() {
   files "$usr/lib/systemd/system" "$repository"/packaging/service/*
   install -D -m 644 "$here/$package/needrestart.conf" "$usr/../etc/needrestart/conf.d/fulcrum.conf"
   files "$usr/share/fulcrum/monitoring" "$repository"/packaging/monitoring/*
-  files "$usr/share/fulcrum/slurm" "$repository"/packaging/slurm/*
+  files "$usr/share/fulcrum/slurm" "$repository"/packaging/slurm/job_submit.lua
+  sed -n '/^local fallback = /,/^]=]/{//!p}' "$repository/packaging/slurm/job_submit.lua" |
+    sed '/^# FALLBACK/r /dev/stdin' "$repository/packaging/slurm/stand-in.sh" |
+    install -m 755 /dev/stdin "$usr/share/fulcrum/slurm/stand-in"
   mkdir -p "$usr/share/doc/$package"
   (cd "$repository" && tar -c docs SECURITY.md {postal,native-btl/openmpi}/README.md testing/bench/results/*.md \
     runtime/src/main/resources/org/fulcrum/runtime/abi/syscalls.table) |

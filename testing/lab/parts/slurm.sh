@@ -45,7 +45,13 @@ prepare_slurm() {
   (umask 077 && head -c 128 /dev/urandom >"$directory/munge.key")
   prepare_slurm_groups >"$directory/cgroup.conf"
   mkdir "$directory/spool"
-  sed "s|/usr/bin/fulcrum-slurm|$state/bin/fulcrum-slurm|" "$repository/packaging/slurm/job_submit.lua" >"$directory/job_submit.lua"
+  mkdir -p "$state/lib/fulcrum-slurm"
+  ln -s "$state/bin/fulcrum-slurm" "$state/lib/fulcrum-slurm/bash"
+  sed -E "s,/usr(/(bin|lib)/fulcrum-slurm),$state\1," "$repository/packaging/slurm/job_submit.lua" >"$directory/job_submit.lua"
+  install /dev/stdin "$directory/prolog" <<TEXT
+#!/bin/sh
+[ ! -x $state/bin/fulcrum-slurm ] || $state/bin/fulcrum-slurm || true
+TEXT
   cat >"$directory/slurm.conf" <<TEXT
 ClusterName=lab
 SlurmctldHost=$last
@@ -66,7 +72,7 @@ DefMemPerCPU=300
 ReturnToService=2
 JobSubmitPlugins=lua
 JobFileAppend=1
-Prolog=$state/bin/fulcrum-slurm
+Prolog=$directory/prolog
 RebootProgram=$state/bin/lab-shutdown
 NodeName=n[1-${last#n}] $(LD_LIBRARY_PATH=$libraries/slurm-wlm "$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=$memory_mib
 PartitionName=all Nodes=ALL Default=YES

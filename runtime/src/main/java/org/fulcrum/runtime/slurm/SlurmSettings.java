@@ -56,6 +56,11 @@ public record SlurmSettings(Map<String, String> values) {
         return SlurmNode.words(get("PrivateData").toLowerCase(Locale.ROOT)).contains(subject);
     }
 
+    /** Returns the release of the controller, such as 2205; 0 if it is unknown. */
+    public int release() {
+        return SlurmCommands.releaseIn(get("SLURM_VERSION"));
+    }
+
     /** Returns whether a job that starts again appends to its output, unless the job asks for something else. */
     public boolean appendsOutput() {
         return get("JobFileAppend").matches("(?i)1|yes|true");

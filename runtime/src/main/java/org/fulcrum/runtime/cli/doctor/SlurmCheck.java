@@ -67,7 +67,7 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
         problems.addAll(settings.epilogObstacles(config.name()));
         if (!settings.appendsOutput()) {
             problems.add(new SlurmSettings.Problem(
-                    "only jobs with --open-mode=append can change their node", "set JobFileAppend=1"));
+                    "only jobs with --open-mode=append can be protected", "set JobFileAppend=1"));
         }
         problems.addAll(settings.handoverRisks());
         problems.addAll(siteProblems(settings, node));

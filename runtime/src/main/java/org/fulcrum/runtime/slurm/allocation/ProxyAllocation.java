@@ -32,6 +32,11 @@ record ProxyAllocation(BatchProxy proxy) implements SlurmAllocation {
     }
 
     @Override
+    public boolean hasSeparateErrors() {
+        return SlurmOutput.hasSeparateErrors(proxy);
+    }
+
+    @Override
     public boolean survivesStoring() {
         return proxy.survivesStoring();
     }

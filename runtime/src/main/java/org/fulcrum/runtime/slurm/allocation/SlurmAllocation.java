@@ -34,6 +34,9 @@ public interface SlurmAllocation {
         return !variable("SLURM_RESTART_COUNT").isEmpty();
     }
 
+    /** Returns whether the job's standard error is another file than its standard output. */
+    boolean hasSeparateErrors();
+
     /** Returns whether the proxy waits for the requeue if its script is stored. */
     boolean survivesStoring();
 

@@ -39,6 +39,10 @@ public final class SlurmOutput {
         return FileCalls.link(RUNTIME, "/proc/" + proxy.pid() + "/fd/" + stream);
     }
 
+    static boolean hasSeparateErrors(BatchProxy proxy) {
+        return !pathOf(proxy, 2).equals(pathOf(proxy, 1)) && !pathOf(proxy, 2).startsWith("/dev/");
+    }
+
     private static boolean isOfOneJob(BatchProxy proxy, String path) {
         return isOfOneJob(
                 FileCalls.name(path),

@@ -36,7 +36,13 @@ record AllocationSteps(RequeueState state) {
         if (ticket.keptSeconds() != 0) {
             keepRoom(slurmJob, ticket);
         }
-        state.context().slurm().requeue(slurmJob, state.record().isPinned() || ticket.state() == Ticket.State.HELD);
+        state.context()
+                .slurm()
+                .requeue(
+                        slurmJob,
+                        state.record().isPinned()
+                                || ticket.state() == Ticket.State.HELD
+                                || ticket.flags().contains(Ticket.Flag.TRUNCATES));
         state.noteRequeue();
         state.forgetRelease();
         state.context().reached(SlurmFaultPoint.SLURM_REQUEUED);

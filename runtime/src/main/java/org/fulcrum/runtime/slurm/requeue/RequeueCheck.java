@@ -29,6 +29,7 @@ import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
  * @param directObstacle why the job must not stay on its node after the requeue, even for seconds
  * @param idleLimit time after which Slurm switches this node off if it has no allocation
  * @param startsSteps whether the job uses the srun of the site, which fails while the job has no allocation
+ * @param keepsOutput whether Slurm appends to the job's output after a requeue
  */
 record RequeueCheck(
         Job job,
@@ -39,7 +40,8 @@ record RequeueCheck(
         Optional<String> directObstacle,
         List<Reason> warnings,
         Optional<Duration> idleLimit,
-        boolean startsSteps) {
+        boolean startsSteps,
+        boolean keepsOutput) {
     private static final String ADVICE = "; next time, submit it with FULCRUM_NETWORK=on";
     static final String AS_GUESTS = "; its processes can still move as guests";
 
@@ -139,15 +141,16 @@ record RequeueCheck(
                         .or(() -> shutdownObstacle(node)),
                 warnings,
                 PowerSaving.idleLimit(context.slurm(), settings, node, partitions),
-                startsSteps);
+                startsSteps,
+                keepsOutput(proxy, settings));
     }
 
     private static Optional<String> settingsObstacle(SlurmAllocation proxy, boolean hasOutput, SlurmSettings settings) {
         return settings.trackingObstacle()
                 .map(problem -> "cannot change its node: " + problem.describe())
-                .or(() -> Optional.of(
-                                "would lose its output in a requeue; set JobFileAppend=1, and submit without --open-mode=truncate")
-                        .filter(_ -> hasOutput && !keepsOutput(proxy, settings)));
+                .or(() -> hasOutput && !keepsOutput(proxy, settings)
+                        ? SideFiles.obstacle(proxy, settings)
+                        : Optional.empty());
     }
 
     /**

@@ -265,6 +265,9 @@ public final class Requeues implements JobTransport {
         RequeueCheck check;
         try {
             check = check(first, Duration.ZERO);
+            if (!request.to().equals(Job.STORAGE)) { // a preemption may have begun since the other node's check
+                check.requireMovable(context.canStore());
+            }
         } catch (OperatorException | IOException obstacle) {
             return new MoveResult.Refused(List.of(blocker(obstacle)));
         }
@@ -346,6 +349,9 @@ public final class Requeues implements JobTransport {
                 state,
                 cause == MoveCause.DRAIN ? Set.of(Ticket.Flag.FIRST) : Set.of(),
                 nowMillis);
+        if (!check.keepsOutput()) {
+            ticket = ticket.with(Ticket.Flag.TRUNCATES);
+        }
         if (check.startsSteps()) {
             ticket = ticket.with(Ticket.Flag.STEPS);
         }

@@ -69,6 +69,7 @@ final class TargetReservation {
                 create(record, slurmJob);
             }
             Ticket ticket = record.ticket(context.clock().epochMillis());
+            SideFiles.redirect(context.slurm(), slurmJob, ticket);
             context.slurm().change(job.slurmId(), now -> {
                 List<String> settings =
                         new ArrayList<>(List.of("ReqNodeList=", "ReservationName=" + name, "StartTime=now"));

@@ -24,7 +24,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * state                        moving, stored, held or queued between allocations; running or protected in one
  * limit, min, nice, norequeue  the job's own settings, which a handover changes; times in minutes
  * set                          the limit that Fulcrum last set, in minutes; any other limit was set by a person
- * steps                        the job has used srun
+ * steps, truncates             the job has used srun; Slurm does not append to its output
  * nodes, share                 the number of nodes of a multi-node job, and its CPUs on each
  * first, force, round          the job goes first; accepts changed files; begins a new round of its total time
  * protected                    the state becomes protected again after the handover
@@ -93,7 +93,9 @@ record Ticket(
         /** The job has died, and nobody has ordered its resume. */
         RESTART,
         /** The job has used srun in an earlier allocation. */
-        STEPS
+        STEPS,
+        /** Slurm would truncate the job's output, so the job needs {@link SideFiles}. */
+        TRUNCATES
     }
 
     /**

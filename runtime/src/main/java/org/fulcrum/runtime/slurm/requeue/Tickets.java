@@ -22,6 +22,7 @@ record Tickets(SlurmController slurm, NodeClock clock) {
 
     /** Puts a stored job that waits into the queue, or leaves it held if its ticket says so. */
     void queue(SlurmJob job, Ticket ticket) throws IOException {
+        SideFiles.redirect(slurm, job, ticket);
         awaitNextSecond(); // also for a held job, which a person may release at once
         boolean keepsRoom = ticket.state() != Ticket.State.HELD
                 && ticket.keptSeconds() * 1000 > clock.epochMillis()

@@ -247,6 +247,11 @@ final class VirtualProxy implements SlurmAllocation {
     }
 
     @Override
+    public boolean hasSeparateErrors() {
+        return false;
+    }
+
+    @Override
     public boolean survivesStoring() {
         return true;
     }

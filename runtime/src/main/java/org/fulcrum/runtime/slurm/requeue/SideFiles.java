@@ -1,0 +1,47 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+
+/**
+ * Saves the output of a job that Slurm would truncate at its next start. No plugin can change a job's open mode, so
+ * Slurm gets other files to open, beside the job's own. The proxy knows their suffix (native-btl/slurm/output.c).
+ */
+final class SideFiles {
+    private static final String SUFFIX = ".requeued";
+
+    /** From this release on, scontrol can change the standard error of a job. */
+    private static final int RELEASE_WITH_STDERR = 2302;
+
+    private SideFiles() {}
+
+    /** Returns why the output of a job cannot be saved. */
+    static Optional<String> obstacle(SlurmAllocation proxy, SlurmSettings settings) {
+        return Optional.of(
+                        "would lose its output in a requeue, because it has --error, and Slurm is older than 23.02; submit it with --open-mode=append")
+                .filter(_ -> settings.release() < RELEASE_WITH_STDERR && proxy.hasSeparateErrors());
+    }
+
+    /** Must precede the release of a job that waits. Throws if Slurm would still truncate one of the job's files. */
+    static void redirect(SlurmController slurm, SlurmJob job, Ticket ticket) throws IOException {
+        if (!ticket.flags().contains(Ticket.Flag.TRUNCATES)) {
+            return;
+        }
+        // A standard error without a name of its own follows the standard output.
+        for (int stream = 0; stream < 2; stream++) {
+            List<String> patterns = slurm.outputPatterns(job.id());
+            String pattern = stream < patterns.size() ? patterns.get(stream) : "";
+            if (stream == 0 && pattern.isEmpty()) {
+                pattern = "slurm-%j.out";
+            }
+            if (!pattern.isEmpty() && !pattern.endsWith(SUFFIX) && !pattern.startsWith("/dev/")) {
+                slurm.update(job, (stream == 0 ? "StdOut=" : "StdErr=") + pattern + SUFFIX);
+            }
+        }
+    }
+}
