@@ -21,9 +21,10 @@ import org.fulcrum.runtime.slurm.EpilogScript;
 record SiteScripts(SlurmConf conf, Consumer<Diagnosis> results) {
     private static final String CHECK = "scripts";
 
-    /** The lines that release 0.3 has documented. A line that is the body of a compound command must stay. */
+    /** The lines of a manual setup. A line that is the body of a compound command must stay. */
     private static final Pattern RELEASED_LINE = Pattern.compile(
-            "(?md)(?<!(?:then|do|else|[{(&|\\\\)])[ \\t]{0,9}\n)^(?:/\\S*/)?fulcrum-slurm(?: leaving && exit 0| \\|\\| true)?[ \\t]*$\n?");
+            "(?md)(?<!(?:then|do|else|[{(&|\\\\)])[ \\t]{0,9}\n)^"
+                    + "(?:\\[ (?:! )?-x \\S+/fulcrum-slurm ] (?:&&|\\|\\|) )?(?:/\\S*/)?fulcrum-slurm(?: leaving && exit 0| \\|\\| true)?[ \\t]*$\n?");
 
     /** The scripts, each with its value of SLURM_SCRIPT_CONTEXT. */
     private enum Kind {
@@ -57,7 +58,7 @@ record SiteScripts(SlurmConf conf, Consumer<Diagnosis> results) {
         return conf.drafts().text(script).map(EpilogScript::new);
     }
 
-    /** Removes the marked lines, and the lines of release 0.3. */
+    /** Removes the marked lines, and the lines of a manual setup. */
     void removeLines() throws IOException {
         for (Path script : scripts("Prolog|Epilog|TaskEpilog")) {
             if (read(script).filter(EpilogScript::isShellScript).isPresent()) {

@@ -27,7 +27,10 @@ public final class SlurmSetup {
     private static final String PLUGIN_OF_RELEASE_03 =
             "a18b954d455364709603bf1ee3362488f119ee47baa129c67706a3ff0fa81e30";
     private static final Pattern LUA = Pattern.compile("(job_submit/)?lua");
-    private static final Pattern PROGRAM = Pattern.compile("/[\\w./+-]*/fulcrum-slurm\\b");
+
+    /** The plugin also names a directory lib/fulcrum-slurm. */
+    private static final Pattern PROGRAM = Pattern.compile("/[\\w./+-]*/bin/fulcrum-slurm\\b");
+
     private static final Pattern RELEASED_LUA_LINE = Pattern.compile(
             "(?md)^[ \\t]*(?:dofile\\([\"']/usr/share/fulcrum/slurm/job_submit\\.lua[\"']\\)|fulcrum_add_proxy\\([\\w, ]+\\));?\\s*?$\n?");
     private static final Pattern LUA_USE =

@@ -49,10 +49,11 @@ class SlurmSetupTest {
     @BeforeEach
     void createSite() throws IOException {
         etc = Files.createDirectory(root.resolve("etc"));
-        program = root.resolve("fulcrum-slurm");
+        program = Files.createDirectory(root.resolve("bin")).resolve("fulcrum-slurm");
         Files.writeString(
                 root.resolve("plugin.lua"),
-                "local proxy = \"#!" + program + " \"\nfunction fulcrum_add_proxy() return fulcrum_partitions end\n");
+                Files.readString(Path.of("../packaging/slurm/job_submit.lua"))
+                        .replace("/usr/bin/fulcrum-slurm", program.toString()));
     }
 
     private Path write(String name, String text) throws IOException {
@@ -250,6 +251,15 @@ class SlurmSetupTest {
         }
         apply(setup().disable());
         assertEquals(original, files());
+    }
+
+    @Test
+    void safeLinesOfTheManualAreRemoved() throws IOException {
+        write("slurm.conf", "Prolog=prolog\nEpilog=epilog\n");
+        write("prolog", "#!/bin/sh\n[ ! -x %1$s ] || %1$s || true\n".formatted(program));
+        write("epilog", "#!/bin/sh\n[ -x %1$s ] && %1$s leaving && exit 0\nrm x\n".formatted(program));
+        apply(setup().disable());
+        assertEquals(List.of("#!/bin/sh\n", "#!/bin/sh\nrm x\n"), List.of(text("prolog"), text("epilog")));
     }
 
     @Test

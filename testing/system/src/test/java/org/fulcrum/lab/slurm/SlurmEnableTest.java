@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -138,7 +139,8 @@ class SlurmEnableTest extends SlurmSite {
         try (BatchJob job = new BatchJob(lab, "--export ALL,FULCRUM_PROTECT=1h", SCRIPT);
                 BatchJob withNetwork = new BatchJob(lab, "--export ALL,FULCRUM_NETWORK=on", SCRIPT)) {
             assertDisableWarns("protected jobs: " + job.id());
-            String queued = job.submit("-H --wrap true");
+            Files.writeString(job.file("old.sh"), "#!" + lab.stateDirectory() + "/bin/fulcrum-slurm /bin/sh\n");
+            String queued = job.submit("-H old.sh");
             assertDisableWarns("fail without the package: " + queued);
             run("scancel " + queued);
             assertDisableWarns("job network: " + withNetwork.id());
@@ -152,5 +154,22 @@ class SlurmEnableTest extends SlurmSite {
         change("disable");
         assertEquals(original, files());
         run("sbatch --wait -o /dev/null --wrap true");
+    }
+
+    @Test
+    void pilotChangesOnlyTheJobsOfItsPartition() throws IOException {
+        resetSite(true);
+        String original = files();
+        change("enable --partition pilot");
+        assertEquals(plainConf + "JobSubmitPlugins=lua\n", Files.readString(etc.resolve("slurm.conf")));
+        assertEquals(
+                List.of(false, true, true),
+                Stream.of("", "-p pilot", "-J routed").map(this::getsProxy).toList());
+        try (BatchJob job = new BatchJob(lab, "-p pilot --open-mode append", SCRIPT)) {
+            job.migrate("n2").requireSuccess();
+            assertEndsOn("n2", job);
+        }
+        change("disable");
+        assertEquals(original, files());
     }
 }
