@@ -62,6 +62,28 @@ class FulcrumSlurmTest {
         }
     }
 
+    /** The arguments are those that the first line of job_submit.lua gives to the link "bash". */
+    @ParameterizedTest
+    @CsvSource({"/own/bin, /own/bin", "'', none"})
+    void scriptGetsItsOwnPathBack(String path, String expected) throws Exception {
+        Path script = Files.writeString(
+                directory.resolve("script"),
+                "echo $1 $FULCRUM_FALLBACK; /bin/grep -z ^PATH= /proc/$$/environ || printf PATH=none");
+        try (FakeNode node = new FakeNode(directory)) {
+            FakeNode.Run run = node.run(List.of(
+                    "env",
+                    "FULCRUM_FALLBACK=code",
+                    PROGRAM.toString(),
+                    "-c",
+                    "code",
+                    path,
+                    "/bin/sh",
+                    script.toString(),
+                    "one"));
+            assertEquals("one\nPATH=" + expected, run.output().replace("\0", ""));
+        }
+    }
+
     @Test
     void requeuedScriptDoesNotStartAgain() throws Exception {
         try (FakeNode node = new FakeNode(directory)) {

@@ -177,7 +177,11 @@ record PowerOffCommand(Verb verb, LocalClient local) {
             if (!hasReleased && stalled.compareTo(RELEASE_AFTER) > 0) {
                 JsonObject release = Verb.request("reboot");
                 release.addProperty("step", "release");
-                hasReleased = Verb.isOk(verb.askAgain(release));
+                JsonObject released = verb.askAgain(release);
+                if (!Verb.isOk(released)) {
+                    verb.warn("the jobs of absent nodes keep waiting for them: " + Tables.text(released, "message"));
+                }
+                hasReleased = true;
             }
             LockSupport.parkNanos(POLL.toNanos());
         }

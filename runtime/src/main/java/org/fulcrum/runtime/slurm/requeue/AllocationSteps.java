@@ -18,6 +18,9 @@ record AllocationSteps(RequeueState state) {
     private static final Logger LOG = LoggerFactory.getLogger(AllocationSteps.class);
 
     void requeue(SlurmJob slurmJob) throws IOException {
+        if (slurmJob.restarts() > state.record().restarts()) { // a next daemon must know this requeue as its own
+            state.store(state.record().withTarget(state.record().target(), slurmJob.restarts()));
+        }
         Ticket ticket = state.ticket();
         LOG.info(
                 LogEvent.SLURM_HANDOVER,

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Simulates migrations, drains and rolling reboots under a Slurm job on n1 and n2. */
+/** Simulates drains and rolling reboots under a Slurm job on n1 and n2. */
 class MultiNodeScenariosTest {
     private static UserJob start(VirtualCluster cluster) {
         UserJob job = cluster.submit(2, false, 0);
@@ -77,23 +77,6 @@ class MultiNodeScenariosTest {
             cluster.machine("n1").killDaemon(1_000);
             cluster.time.run(5_000);
             assertEquals(List.of(), cluster.slurm.model.leftovers());
-        }
-    }
-
-    /** The preemption may begin between the checks of the further part's node and those of the leader. */
-    @Test
-    void jobThatIsPreemptedDuringItsChecksKeepsItsTimeLimit() {
-        for (int millis = 0; millis < 400; millis += 20) {
-            try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
-                UserJob job = start(cluster);
-                cluster.move(job.running().getLast(), "n3");
-                cluster.time.after(millis, () -> cluster.slurm.model.preempt(job.slurmId, 30));
-                while (cluster.time.millis() < 30_000) {
-                    cluster.time.run(100);
-                    SlurmJob found = inSlurm(cluster, job);
-                    assertTrue(found.times().limitMinutes() > 100, found::toString);
-                }
-            }
         }
     }
 

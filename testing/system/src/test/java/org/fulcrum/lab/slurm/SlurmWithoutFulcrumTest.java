@@ -30,8 +30,8 @@ class SlurmWithoutFulcrumTest extends SlurmSite {
     private String batch(String options, String lines) throws IOException {
         Path script = Files.writeString(lab.stateDirectory().resolve("script"), lines.replace('~', '\n') + "\n");
         return attempt("cd " + lab.stateDirectory()
-                        + "; rm -f out; env 'BASH_FUNC_a-b%%=() { :; }' sbatch -Q --wait -o out " + options + " "
-                        + script + " 'an argument' 2>&1; cat out 2>/dev/null")
+                        + "; rm -f out; env 'BASH_FUNC_a-b%%=() { :; }' sbatch --wait -o out " + options + " "
+                        + script + " 'an argument' 2>&1 >/dev/null; cat out 2>/dev/null")
                 .strip();
     }
 

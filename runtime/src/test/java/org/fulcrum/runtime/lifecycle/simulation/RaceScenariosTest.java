@@ -1,0 +1,63 @@
+package org.fulcrum.runtime.lifecycle.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
+import org.junit.jupiter.api.Test;
+
+/** Tries an event at each moment of a window, because the moment that matters lasts only some milliseconds. */
+class RaceScenariosTest {
+    /** The preemption may begin between the checks of the further part's node and those of the leader. */
+    @Test
+    void jobThatIsPreemptedDuringItsChecksKeepsItsTimeLimit() {
+        for (int millis = 0; millis < 400; millis += 20) {
+            try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+                UserJob job = cluster.submit(2, false, 0);
+                cluster.time.run(15_000);
+                cluster.move(job.running().getLast(), "n3");
+                cluster.time.after(millis, () -> cluster.slurm.model.preempt(job.slurmId, 30));
+                while (cluster.time.millis() < 30_000) {
+                    cluster.time.run(100);
+                    SlurmJob found = cluster.slurm.model.report(job.slurmId);
+                    assertTrue(found.times().limitMinutes() > 100, found::toString);
+                }
+            }
+        }
+    }
+
+    /** Slurm may start the job on the target while the cancellation holds it. */
+    @Test
+    void protectedJobRestartsIfItsNodeDiesAfterASecondRequeue() {
+        for (int millis = 0; millis < 900; millis += 15) {
+            try (VirtualCluster cluster = new VirtualCluster(millis, 3, true)) {
+                UserJob job = cluster.submit(1, true, 0);
+                cluster.time.run(15_000);
+                JobCopy copy = job.running().getFirst();
+                AtomicInteger requeues = new AtomicInteger();
+                int delay = millis;
+                cluster.atFaultPoint = (machine, point) -> {
+                    if (point == SlurmFaultPoint.SLURM_RELEASED && requeues.get() == 1) {
+                        cluster.time.after(
+                                delay,
+                                () -> cluster.order(
+                                        machine,
+                                        "cancel",
+                                        daemon -> daemon.lifecycle
+                                                .slurm()
+                                                .cancel(copy.job, VirtualCluster.ADMINISTRATOR)));
+                    } else if (point == SlurmFaultPoint.SLURM_REQUEUED && requeues.incrementAndGet() == 2) {
+                        machine.powerOff(45_000);
+                    }
+                };
+                cluster.move(copy, "n3");
+                cluster.time.run(5_000);
+
+                new Recovery(cluster, () -> true).await();
+                assertEquals(1, job.running().size());
+            }
+        }
+    }
+}
