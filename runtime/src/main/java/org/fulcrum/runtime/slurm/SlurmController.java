@@ -246,9 +246,23 @@ public final class SlurmController {
      * @param cores 0 for the whole node
      * @param duration minutes, or {@code UNLIMITED}
      * @param overlaps whether the reservation may contain running jobs and other reservations
+     * @param licences may be empty
      */
     public record Reservation(
-            String name, String node, String partition, int cores, int uid, String duration, boolean overlaps) {}
+            String name,
+            String node,
+            String partition,
+            int cores,
+            int uid,
+            String duration,
+            boolean overlaps,
+            String licences) {
+        /** Creates a reservation without licences. */
+        public Reservation(
+                String name, String node, String partition, int cores, int uid, String duration, boolean overlaps) {
+            this(name, node, partition, cores, uid, duration, overlaps, "");
+        }
+    }
 
     /** Creates a reservation that begins now. */
     public void reserve(Reservation wanted) throws IOException {
@@ -264,6 +278,9 @@ public final class SlurmController {
                 "Flags=" + (wanted.overlaps ? "IGNORE_JOBS,OVERLAP," : "") + PURGE));
         if (wanted.cores > 0) {
             words.add("CoreCnt=" + wanted.cores);
+        }
+        if (!wanted.licences.isEmpty()) {
+            words.add("Licenses=" + wanted.licences);
         }
         if (!wanted.partition.isEmpty()) {
             words.add("PartitionName=" + wanted.partition);

@@ -30,7 +30,7 @@ public record KeptRooms(SlurmController slurm) {
                 && Ticket.of(job).map(Ticket::keptSeconds).orElse(0L) * 1000 < nowMillis;
     }
 
-    /** Reserves the nodes of a job that still has its allocation. */
+    /** Reserves the nodes and the licences of a job that still has its allocation. */
     void create(SlurmJob job, Ticket ticket, long nowMillis) throws IOException {
         long seconds = Math.max(0, ticket.keptSeconds() - nowMillis / 1000) + ticket.leftSeconds();
         slurm.removeReservation(PREFIX + ticket.job());
@@ -41,7 +41,8 @@ public record KeptRooms(SlurmController slurm) {
                 0,
                 job.owner().uid(),
                 ticket.leftSeconds() == 0 ? "UNLIMITED" : Long.toString(seconds / 60 + EXTRA_MINUTES),
-                true));
+                true,
+                job.demands().licences()));
     }
 
     /** Puts a job that waits into its room. Returns false if the room is gone. */

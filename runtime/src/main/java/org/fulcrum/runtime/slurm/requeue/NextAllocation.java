@@ -28,7 +28,11 @@ record NextAllocation(String target, boolean keepsRoom) {
         boolean isDrain = request.cause() == MoveCause.DRAIN;
         if (request.to().equals(Job.STORAGE)) {
             return new NextAllocation(
-                    Job.STORAGE, isDrain && request.keepSeconds() > 0 && willAllNodesReturn(context, check));
+                    Job.STORAGE,
+                    isDrain
+                            && request.keepSeconds() > 0
+                            && willAllNodesReturn(context, check)
+                            && !mustTakeFirstRoom(context, check));
         }
         if (!check.job().hasPeers()) {
             return new NextAllocation(request.to(), false);
@@ -43,6 +47,11 @@ record NextAllocation(String target, boolean keepsRoom) {
                         .map(name -> replacements.getOrDefault(name, name))
                         .collect(Collectors.joining(",")),
                 false);
+    }
+
+    /** No reservation keeps a turn. A job with one node keeps its turn by taking any room before its rivals do. */
+    private static boolean mustTakeFirstRoom(SlurmContext context, RequeueCheck check) throws IOException {
+        return !check.job().hasPeers() && Turn.isContested(context.slurm(), check.slurmJob());
     }
 
     /** A node that an administrator has drained in Slurm stays drained after its reboot. */

@@ -61,7 +61,11 @@ final class TicketSettings {
         long leftSeconds = current.resumed().leftSeconds();
         List<String> settings = new ArrayList<>(List.of(
                 comment(job, current.withSetLimit(Math.ceilDiv(leftSeconds, 60))), "ReqNodeList=", "StartTime=now"));
-        settings.addAll(limit(job, leftSeconds));
+        // A person may change the limit between the reading of the job and this order. So an equal limit is left out.
+        if (job.times().limitMinutes() != Math.ceilDiv(leftSeconds, 60)
+                || job.times().minMinutes() != 0) {
+            settings.addAll(limit(job, leftSeconds));
+        }
         settings.addAll(shares(ticket));
         return settings;
     }

@@ -65,7 +65,8 @@ final class Turn {
     void keep(SlurmJob slurmJob, Set<String> excludedNodes, long minutes) {
         try {
             delaySiblings(slurmJob);
-            if (!mayHavePlaceholder && (!slurmJob.demands().licences().isEmpty() || hasRivals(slurmJob))) {
+            if (!mayHavePlaceholder
+                    && (!slurmJob.demands().licences().isEmpty() || hasRivals(context.slurm(), slurmJob))) {
                 mayHavePlaceholder = true;
                 String unusedId =
                         new Placeholder(context.slurm(), name(), slurmJob, minutes, excludedNodes).submitAsOwner(true);
@@ -76,13 +77,18 @@ final class Turn {
         }
     }
 
-    private boolean hasRivals(SlurmJob slurmJob) throws IOException {
+    private static boolean hasRivals(SlurmController slurm, SlurmJob slurmJob) throws IOException {
         return !slurmJob.owner().account().isEmpty()
-                && context
-                        .slurm()
-                        .jobs("--states=PENDING", "--qos=" + slurmJob.owner().qos())
-                        .stream()
+                && slurm.jobs("--states=PENDING", "--qos=" + slurmJob.owner().qos()).stream()
                         .anyMatch(other -> other.reason().matches("(QOS|Assoc).*"));
+    }
+
+    /** Returns whether other jobs wait for a job's turn in its array, or for its share of a limit. */
+    static boolean isContested(SlurmController slurm, SlurmJob slurmJob) throws IOException {
+        return hasRivals(slurm, slurmJob)
+                || !slurmJob.arrayId().isEmpty()
+                        && slurm.jobs("--states=PENDING", "--jobs=" + slurmJob.arrayId()).stream()
+                                .anyMatch(SlurmJob::isThrottled);
     }
 
     /** Extends the delay of the other tasks of the array, if that is due. */

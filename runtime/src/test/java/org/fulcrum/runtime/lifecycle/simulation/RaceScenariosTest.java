@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,26 @@ class RaceScenariosTest {
                     SlurmJob found = cluster.slurm.model.report(job.slurmId);
                     assertTrue(found.times().limitMinutes() > 100, found::toString);
                 }
+            }
+        }
+    }
+
+    /** Slurm cannot change a job on the condition that nobody else has done so. */
+    @Test
+    void limitThatAPersonSetsDuringAResumeCounts() {
+        for (int millis = 1_000; millis < 1_500; millis += 10) {
+            try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+                UserJob job = cluster.submit(1, false, 0);
+                cluster.time.run(15_000);
+                cluster.move(job.running().getFirst(), Job.STORAGE);
+                cluster.time.run(10_000);
+                job.addedMinutes = 100;
+                cluster.resume(job.id, cluster.machine("n1"));
+                cluster.time.run(millis);
+                cluster.slurm.type("scontrol", "update", "JobId=" + job.slurmId, "TimeLimit=220");
+
+                new Recovery(cluster, () -> true).await();
+                assertTrue(cluster.slurm.model.report(job.slurmId).times().limitMinutes() > 200);
             }
         }
     }
