@@ -116,7 +116,7 @@ end
 
 local function is_misspelt(line)
     local tag, option = line:match("^%s*#(%a+):?%s*%-%-([%a-]+)")
-    return tag ~= nil and (tag:upper() == "FULCRUM" or tag:upper():find("^F") and wish_named(option))
+    return tag ~= nil and (tag:upper() == "FULCRUM" or tag:upper():find("^F[UL]+[CR]") and wish_named(option))
         or line:find("^%s*#FULCRUM[^%w_]") ~= nil
 end
 

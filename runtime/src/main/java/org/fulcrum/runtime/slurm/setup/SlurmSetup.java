@@ -115,8 +115,12 @@ public final class SlurmSetup {
                 .isPresent();
     }
 
-    /** Returns the changes that take back {@link #enable}, and the manual setup of release 0.3. */
-    public List<FileChange> disable() throws IOException {
+    /**
+     * Returns the changes that take back {@link #enable}, and the manual setup of release 0.3.
+     *
+     * @param mayHaveStoredJobs whether Slurm may start a job again whose output must stay
+     */
+    public List<FileChange> disable(boolean mayHaveStoredJobs) throws IOException {
         boolean hasAppended = appends();
         boolean wasManual = removeSetup(false);
         if (drafts.text(luaScript).filter(LUA_USE.asPredicate()).isPresent()) {
@@ -125,12 +129,13 @@ public final class SlurmSetup {
                     luaScript + " has calls of Fulcrum that were added by hand",
                     "remove them before you remove the package"));
         }
-        if (hasAppended && !appends()) {
-            results.accept(Level.NOTE.of(
+        if (hasAppended && !appends() && mayHaveStoredJobs) {
+            conf.set(APPEND, "1");
+            results.accept(Level.WARNING.of(
                     "output",
-                    "without " + APPEND + ", Slurm truncates the output of a job that starts again",
-                    "let stored and protected jobs end first"));
-        } else if (hasAppended && wasManual) {
+                    APPEND + " stays on, because Slurm would truncate the output of stored and protected jobs",
+                    "run this command again when these jobs have ended"));
+        } else if (appends() && wasManual) {
             results.accept(Level.NOTE.of(
                     "output",
                     APPEND + " stays on, because your site may have set it",

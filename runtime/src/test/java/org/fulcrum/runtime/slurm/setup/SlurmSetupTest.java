@@ -143,11 +143,13 @@ class SlurmSetupTest {
         assertEquals(List.of(plugins, "1"), List.of(setting("JobSubmitPlugins"), setting("JobFileAppend")));
         assertEquals(List.of(), setup().enable(ALL));
         Map<Path, String> patched = files();
-        apply(setup().disable());
+        apply(setup().disable(false));
         assertEquals(original, files());
         apply(setup().enable(ALL));
         assertEquals(patched, files());
-        patch(setup().disable());
+        patch(setup().disable(true));
+        assertEquals(List.of("1", List.of()), List.of(setting("JobFileAppend"), setup().disable(true)));
+        patch(setup().disable(false));
         assertEquals(original, files());
     }
 
@@ -163,7 +165,7 @@ class SlurmSetupTest {
                 hooked.startsWith(SITE_LUA) && hooked.contains("\n-- BEGIN") && hooked.contains("{\"pilot\"}"), hooked);
         assertTrue(hooked.endsWith("-- END fulcrum slurm enable\n" + (end.contains("return") ? end : "")), hooked);
         assertEquals("JobSubmitPlugins=job_submit/lua\n", text("slurm.conf"));
-        apply(setup().disable());
+        apply(setup().disable(false));
         assertEquals(original, files());
     }
 
@@ -230,7 +232,7 @@ class SlurmSetupTest {
         write("slurm.conf", "JobSubmitPlugins=x\n");
         apply(setup().enable(ALL));
         write("job_submit.lua", SITE_LUA + text("job_submit.lua"));
-        apply(setup().disable());
+        apply(setup().disable(false));
         assertEquals(
                 List.of(SITE_LUA, "x,lua", "none"),
                 List.of(text("job_submit.lua"), setting("JobSubmitPlugins"), setting("JobFileAppend")));
@@ -249,7 +251,7 @@ class SlurmSetupTest {
             apply(setup().enable(ALL));
             assertEquals(List.of("none", "lua"), List.of(setting("Prolog"), setting("JobSubmitPlugins")));
         }
-        apply(setup().disable());
+        apply(setup().disable(false));
         assertEquals(original, files());
     }
 
@@ -258,7 +260,7 @@ class SlurmSetupTest {
         write("slurm.conf", "Prolog=prolog\nEpilog=epilog\n");
         write("prolog", "#!/bin/sh\n[ ! -x %1$s ] || %1$s || true\n".formatted(program));
         write("epilog", "#!/bin/sh\n[ -x %1$s ] && %1$s leaving && exit 0\nrm x\n".formatted(program));
-        apply(setup().disable());
+        apply(setup().disable(false));
         assertEquals(List.of("#!/bin/sh\n", "#!/bin/sh\nrm x\n"), List.of(text("prolog"), text("epilog")));
     }
 
@@ -269,11 +271,11 @@ class SlurmSetupTest {
         String prolog = "#!/bin/sh\nif true; then\n/usr/bin/fulcrum-slurm\nfi\n";
         write("prolog", prolog);
         write("job_submit.lua", load + SITE_LUA.replace("    if job", "    fulcrum_add_proxy(job_desc)\n    if job"));
-        apply(setup().disable());
+        apply(setup().disable(false));
         assertEquals(List.of(SITE_LUA, prolog), List.of(text("job_submit.lua"), text("prolog")));
         assertEquals(1, warnings().size());
         write("job_submit.lua", load + SITE_LUA.replace("return slurm.ERROR", "fulcrum_add_proxy(job_desc)"));
-        assertEquals(List.of(), setup().disable());
+        assertEquals(List.of(), setup().disable(false));
         assertEquals(2, warnings().size());
         assertThrows(IOException.class, () -> setup().enable(ALL));
     }

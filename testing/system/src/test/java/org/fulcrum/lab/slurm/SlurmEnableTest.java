@@ -107,6 +107,8 @@ class SlurmEnableTest extends SlurmSite {
             assertDisableWarns("or that Slurm has requeued: " + job.id());
             run("fulcrum hibernate " + job.name());
             awaitText("stored jobs: " + job.id(), "fulcrum slurm disable");
+            assertDisableWarns("JobFileAppend stays on");
+            assertFalse(slurm("disable").text().contains("-JobFileAppend"));
             run("fulcrum drain n1 --jobs --wait");
             assertDisableWarns("nodes that Fulcrum has drained: n1");
             run("fulcrum resume " + job.name());
