@@ -7,7 +7,7 @@ ALL_CFLAGS = $(CFLAGS) $(WARN) -pthread -DFULCRUM_VERSION='"$(VERSION)"'
 
 PROGRAMS := fulcrum-run fulcrum-java fulcrum-vessel fulcrum-idler
 
-all: $(PROGRAMS:%=$(OUT)/%) $(addprefix $(OUT)/,fulcrum-job fulcrum-keeper fulcrum-part fulcrum-mpirun fulcrum-slurm mpich-finalize.so parasite.bin usage.bin)
+all: $(PROGRAMS:%=$(OUT)/%) $(addprefix $(OUT)/,fulcrum-job fulcrum-keeper fulcrum-part fulcrum-mpirun fulcrum-slurm inner-slurm.so mpich-finalize.so parasite.bin usage.bin)
 
 $(OUT)/%: %.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^) $(LDLIBS)
@@ -35,6 +35,10 @@ $(OUT)/fulcrum-mpirun: $(wildcard ../mpirun/*.[ch] ../openmpi/best_nodes.[ch] ..
 
 $(OUT)/fulcrum-slurm: $(wildcard ../slurm/*.[ch] ../keeper/signals.[ch] ../self/conversation.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -o $@ $(filter %.c,$^)
+
+# A fortified open(2) is an inline function, which this library could not replace.
+$(OUT)/inner-slurm.so: ../inner-slurm/preload.c Makefile | $(OUT)
+	$(CC) $(ALL_CFLAGS) -U_FORTIFY_SOURCE -fPIC -shared -o $@ $(filter %.c,$^) -ldl
 
 $(OUT)/mpich-finalize.so: ../mpich/finalize.c ../mpich/own_memory.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -fPIC -shared -o $@ $(filter %.c,$^)

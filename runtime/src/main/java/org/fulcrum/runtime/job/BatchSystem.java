@@ -2,10 +2,12 @@ package org.fulcrum.runtime.job;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 
 /** Answers questions about the batch system that manages one job. The defaults describe a job without one. */
@@ -73,13 +75,30 @@ public interface BatchSystem {
         return false;
     }
 
-    /**
-     * A program of the batch system that starts tasks on other nodes, and the script that replaces it in a job network.
-     */
-    record TaskStarter(Path program, String name, String script) {}
+    /** Returns whether the tasks of a part descend from orphans that lack the job's variables. */
+    default boolean hasUnmarkedOrphans() {
+        return false;
+    }
 
-    /** Returns the program that a part must not use itself. */
-    default Optional<TaskStarter> taskStarter() throws IOException {
+    /** Returns the advice for a user who needs the job without a job network. */
+    default String withoutNetwork() {
+        return "start the job without --nodes";
+    }
+
+    /** Lets an agent of root enter the mounts that the batch system has prepared for the job on this node, if any. */
+    default void enterMounts(Agent root) throws IOException {}
+
+    /**
+     * The files that the batch system needs in a job network.
+     *
+     * @param files the content of each file by its name, with one character per byte
+     * @param client the file that runs instead of each replaced program, with the program's name as its first argument
+     * @param replaced the path of each program that a part must not use itself, by its name
+     */
+    record Tools(Map<String, String> files, String client, Map<String, Path> replaced) {}
+
+    /** Returns the files for a part of the job. */
+    default Optional<Tools> tools() throws IOException {
         return Optional.empty();
     }
 }

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job;
 
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -33,8 +34,8 @@ public interface JobParticipant {
     /** Receives what the image knows about the other parts of the job. */
     default void restoreRoutes(List<PartRoute> routes) {}
 
-    /** Returns a captured process as it must be on this node. */
-    default CapturedProcess adapt(CapturedProcess sent) {
+    /** Returns a captured process as it must be on this node. {@code oldProcessors} is empty if unknown. */
+    default CapturedProcess adapt(CapturedProcess sent, BitSet oldProcessors) {
         return sent;
     }
 

@@ -12,8 +12,8 @@ public interface PartLink {
      */
     NetworkNamespace namespace();
 
-    /** Returns whether an address is that of another part. */
-    boolean isPeer(InetAddress address);
+    /** Returns whether an address and a TCP port belong to another part. */
+    boolean isPeer(InetAddress address, int port);
 
     /** Returns whether {@link #takeWaiting} works with this kernel. */
     boolean canTakeWaiting();

@@ -7,13 +7,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
+import org.fulcrum.runtime.platform.ThreadScheduling;
 
 /**
  * The control groups that contain a job between two allocations, with the limits of the first one. Slurm cannot reach
@@ -68,7 +73,17 @@ public record InterimGroup(int uid, String slurmId) {
                 }
             }
         }
-        untilEmpty(proxy::followers, pid -> JobGroups.move(pid, groups));
+        untilEmpty(proxy::followers, keepingAffinity(pid -> JobGroups.move(pid, groups)));
+    }
+
+    /** Before Linux 6.2, a thread that enters another cpuset gets all CPUs of that cpuset. */
+    private static Step keepingAffinity(Step move) {
+        return pid -> {
+            Map<Integer, byte[]> masks = new HashMap<>();
+            ProcFs.threads(pid).forEach(tid -> masks.put(tid, Scheduling.processorsOf(tid)));
+            move.apply(pid);
+            masks.forEach((tid, mask) -> Scheduling.apply(tid, new ThreadScheduling(new byte[0], mask, 0)));
+        };
     }
 
     private static void copyLimits(Path model, Path group) throws IOException {
@@ -82,7 +97,7 @@ public record InterimGroup(int uid, String slurmId) {
 
     /** Moves all processes into the groups of a proxy. */
     public void giveTo(BatchProxy proxy) throws IOException {
-        untilEmpty(this::processes, proxy::admit);
+        untilEmpty(this::processes, keepingAffinity(proxy::admit));
     }
 
     /** Stops all processes, or lets them continue. They get no signal. */

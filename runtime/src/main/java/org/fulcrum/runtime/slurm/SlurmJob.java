@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.input.Durations;
 import org.fulcrum.runtime.input.NodeList;
+import org.fulcrum.runtime.job.Part;
 
 /**
  * A job, as Slurm's controller reports it.
@@ -230,6 +231,40 @@ public record SlurmJob(
         }
         int power = 1 + "KMGTP".indexOf(memory.group(2).isEmpty() ? "M" : memory.group(2));
         return (long) (Double.parseDouble(memory.group(1)) * Math.pow(1024, power));
+    }
+
+    /** Returns this job with the CPUs of its largest part on each node, because a part may resume on any node. */
+    public SlurmJob withRoomFor(List<Part> parts) {
+        int largest = parts.stream().mapToInt(Part::allocatedProcessors).max().orElse(0);
+        Demands even = new Demands(
+                demands.partition,
+                demands.nodeCount,
+                Math.max(demands.processors, largest * parts.size()),
+                demands.memoryBytes,
+                demands.isExclusive,
+                demands.isHeterogeneous,
+                demands.hasDevices,
+                demands.constraint,
+                demands.licences,
+                demands.excludedNodes);
+        return new SlurmJob(
+                id,
+                handle,
+                arrayId,
+                isThrottled,
+                owner,
+                state,
+                reason,
+                restarts,
+                isBatch,
+                isRequeueable,
+                isHeld,
+                nice,
+                nodeList,
+                even,
+                times,
+                reservation,
+                adminComment);
     }
 
     /** Returns whether Slurm has chosen the running job for preemption. */

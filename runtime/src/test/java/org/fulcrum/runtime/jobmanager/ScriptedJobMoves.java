@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -21,6 +22,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobInspection;
@@ -162,7 +164,11 @@ public class ScriptedJobMoves implements JobMoves {
 
             @Override
             public List<String> startScript(
-                    Job job, List<String> nodes, JobOwner owner, Function<Job, List<String>> variables)
+                    Job job,
+                    List<String> nodes,
+                    JobOwner owner,
+                    UnaryOperator<List<Part>> allocation,
+                    Function<Job, List<String>> variables)
                     throws IOException {
                 throw new IOException("this node has no job networks");
             }

@@ -6,6 +6,7 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
+import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -253,7 +255,15 @@ public final class FrozenJob {
                 scope.outputName(),
                 new JobImage.Time(clocks.monotonic(), clocks.boot(), Clocks.rawLeadNanos(), HomeProcess.vdso()),
                 forks.stream().map(ForkedPages::fork).toList(),
-                scope.link().map(PartLink::routes).orElse(List.of()));
+                scope.link().map(PartLink::routes).orElse(List.of()),
+                scope.link().isPresent() ? processors().toByteArray() : new byte[0]);
+    }
+
+    private BitSet processors() {
+        BitSet all = new BitSet();
+        members.forEach(member ->
+                all.or(BitSet.valueOf(Scheduling.processorsOf(member.frozen().pid()))));
+        return all;
     }
 
     private void writeFiles(ImageWriter writer, JobImage image) throws IOException {

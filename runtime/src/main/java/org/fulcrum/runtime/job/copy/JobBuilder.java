@@ -6,6 +6,7 @@ import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWIPC;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -168,10 +169,10 @@ public final class JobBuilder implements AutoCloseable {
         }
     }
 
-    private CapturedProcess adapt(CapturedProcess sent) {
+    private CapturedProcess adapt(JobImage image, CapturedProcess sent) {
         CapturedProcess adapted = sent;
         for (JobParticipant participant : participants) {
-            adapted = participant.adapt(adapted);
+            adapted = participant.adapt(adapted, BitSet.valueOf(image.processors()));
         }
         return adapted;
     }
@@ -208,6 +209,7 @@ public final class JobBuilder implements AutoCloseable {
         try (MemberWorkers workers = new MemberWorkers()) {
             for (JobImage.Member member : image.members()) {
                 CapturedProcess captured = adapt(
+                        image,
                         ImageCodec.capturedProcess(new FrameReader(reader.readRecord(Entries.process(member.pid())))));
                 ProcessId id = ProcessId.of(processes.agent(member.pid()).localPid());
                 Supplier<NewMember> filled = readMemory(

@@ -85,14 +85,11 @@ public final class JobExaminer implements AutoCloseable {
         }
         ownMountsPid = job.keeperPid() != 0
                 ? job.keeperPid()
-                : batchSystem.mountModel().orElse(0);
+                : caretakerPid().orElseGet(() -> batchSystem.mountModel().orElse(0));
         hasOwnDirectories = !node.isFirstHome() || batchSystem.mountModel().isPresent();
         root = Agent.start(node.programs());
         try {
-            agent = new UserAgent(
-                    root.fork(0, 0, SIGCHLD),
-                    user,
-                    ownMountsPid != 0 ? ownMountsPid : caretakerPid().orElse(0));
+            agent = new UserAgent(root.fork(0, 0, SIGCHLD), user, ownMountsPid);
         } catch (RuntimeException e) {
             root.close();
             throw e;

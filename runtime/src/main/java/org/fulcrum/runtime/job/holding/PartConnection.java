@@ -41,7 +41,9 @@ public record PartConnection(
                 .getChar(2);
         if (!SocketKind.isTcp(listener.fd())
                 || TcpTable.of(link.namespace()).stream()
-                        .anyMatch(row -> row.port() == port && row.isNotAccepted() && !link.isPeer(row.peer()))) {
+                        .anyMatch(row -> row.port() == port
+                                && row.isNotAccepted()
+                                && !link.isPeer(row.peer(), row.peerPort()))) {
             throw new Unmovable(Obstacle.BUSY, "has connections that are not accepted yet");
         }
         if (!link.canTakeWaiting()) {
@@ -55,7 +57,7 @@ public record PartConnection(
     /** Finds the connections of a frozen part that have no descriptor, and that their peers still need. */
     static void checkOthers(PartLink link, JobFindings findings) {
         if (TcpTable.of(link.namespace()).stream()
-                .anyMatch(row -> link.isPeer(row.peer())
+                .anyMatch(row -> link.isPeer(row.peer(), row.peerPort())
                         && !row.hasDescriptor()
                         && (row.isNotAccepted() || row.unconfirmedBytes() > 0))) {
             findings.block(Obstacle.BUSY, 0, "a connection to another part is just opening or closing; try again");

@@ -27,6 +27,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param outputName file in the working directory for the output of {@code FreedStream}s
  * @param forks in the order of their entries
  * @param routes what a part knows about the other parts
+ * @param processors for a part, the mask of all CPUs that its processes may use
  */
 public record JobImage(
         @Numbered(1) int firstPid,
@@ -42,7 +43,8 @@ public record JobImage(
         @Numbered(11) String outputName,
         @Numbered(12) Time time,
         @Numbered(13) List<Fork> forks,
-        @Numbered(14) List<PartRoute> routes) {
+        @Numbered(14) List<PartRoute> routes,
+        @Numbered(value = 15, optional = true) byte[] processors) {
     /**
      * A living process.
      *

@@ -156,8 +156,8 @@ public sealed interface JobMessage {
      */
     record Describe(Job job, String peer) implements JobMessage {}
 
-    /** The answer to {@link Describe}. */
-    record Described(Part part) implements JobMessage {}
+    /** The answer to {@link Describe}. Release 0.3 does not know {@link Part#inAllocation}. */
+    record Described(Part part, boolean knowsAllocations) implements JobMessage {}
 
     /** Creates the network of a job's first part, for a caller on the sender. The answer is {@link Expected}. */
     record ExpectFirstPart(Job job, JobOwner owner, String callerNode) implements JobMessage {}
@@ -192,6 +192,12 @@ public sealed interface JobMessage {
      * Another part has ended, so the part with this id must end. As a first message, it has the answer {@link Done}.
      */
     record PartEnded(String jobId, boolean isLost) implements JobMessage {}
+
+    /**
+     * Reports to the first part that no client can reach a server of the job. The answer is {@link Done} or
+     * {@link Elsewhere}.
+     */
+    record Listens(String jobId, String host, int port) implements JobMessage {}
 
     /** A step has succeeded. */
     record Done() implements JobMessage {}

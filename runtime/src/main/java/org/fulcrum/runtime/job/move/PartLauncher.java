@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.remotestart.JobOwner;
 import org.fulcrum.runtime.remotestart.JobTicket;
 
@@ -22,9 +24,15 @@ public interface PartLauncher {
      * Starts the parts of a job of Slurm. The first one waits for the command of its proxy (native-btl/slurm/script.h),
      * and ends if none comes. Returns the warnings.
      *
+     * @param allocation adds the facts of the allocation to the parts
      * @param variables returns further variables for the script of the job with its parts
      */
-    List<String> startScript(Job job, List<String> nodes, JobOwner owner, Function<Job, List<String>> variables)
+    List<String> startScript(
+            Job job,
+            List<String> nodes,
+            JobOwner owner,
+            UnaryOperator<List<Part>> allocation,
+            Function<Job, List<String>> variables)
             throws IOException;
 
     /** Returns the last known homes of all parts of a job that has a part here. */

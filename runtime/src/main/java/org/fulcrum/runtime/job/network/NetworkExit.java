@@ -136,6 +136,17 @@ public final class NetworkExit {
         }
     }
 
+    /** Lets the connections to the {@link Part#sitePorts} of all parts leave the job network. */
+    static void routeSitePorts(Agent caretaker, NetworkNamespace network, List<Part> parts) {
+        if (parts.stream().anyMatch(part -> !part.sitePorts().isEmpty())) {
+            caretaker.write("/proc/sys/net/ipv4/conf/all/accept_local", "1"); // an answer may have the part's address
+            try (Devices devices = new Devices(network)) {
+                devices.postponeOwnAddresses();
+                parts.forEach(part -> part.sitePorts().forEach(port -> devices.sendToGateway(part.host(), port)));
+            }
+        }
+    }
+
     /** Returns a child of the user's agent in new namespaces. */
     private static Agent createUserNamespace(Agent ofUser, JobUser user) throws IOException {
         Agent anchor = ofUser.fork(0, 0, SIGCHLD);

@@ -90,7 +90,7 @@ public record PartMounts(Path directory, Path shell) {
         });
         SHELLS.forEach(name -> keepRealShell(caretaker, name));
         SHELLS.forEach(name -> replaceShell(caretaker, name));
-        batchSystem.taskStarter().ifPresent(starter -> replaceStarter(caretaker, starter));
+        batchSystem.tools().ifPresent(tools -> addTools(caretaker, tools));
         showOwnDevices(caretaker);
     }
 
@@ -109,7 +109,7 @@ public record PartMounts(Path directory, Path shell) {
     /** Scripts and sites also name the real programs by their paths. A link keeps leading to its target. */
     private void replaceShell(Agent caretaker, String name) {
         String real = "/usr/bin/" + name;
-        write(caretaker, "bin/" + name, 0755, "#!/bin/sh\nexec '" + pathOf("fulcrum-part") + "' " + name + " \"$@\"\n");
+        writeWrapper(caretaker, name, "fulcrum-part");
         if (Files.isRegularFile(Path.of(real), LinkOption.NOFOLLOW_LINKS)) {
             bind(caretaker, pathOf("bin/" + name), real);
         }
@@ -149,18 +149,20 @@ public record PartMounts(Path directory, Path shell) {
         caretaker.call(Nr.CLOSE, fd);
     }
 
-    /** The real program may find its libraries beside its own directory. */
-    private void replaceStarter(Agent caretaker, BatchSystem.TaskStarter starter) {
-        String real = "real/bin/" + starter.name();
-        write(caretaker, "bin/" + starter.name(), 0755, starter.script());
+    private void writeWrapper(Agent caretaker, String name, String program) {
+        write(caretaker, "bin/" + name, 0755, "#!/bin/sh\nexec '" + pathOf(program) + "' " + name + " \"$@\"\n");
+    }
+
+    /** A real program may find its libraries beside its own directory. */
+    private void addTools(Agent caretaker, BatchSystem.Tools tools) {
+        tools.files().forEach((name, bytes) -> write(caretaker, name, 0755, bytes));
         caretaker.require("creating a directory of the part", Nr.MKDIR, pathOf("real/bin"), 0755);
-        caretaker.require(
-                "linking the libraries of " + starter.name(),
-                Nr.SYMLINK,
-                starter.program().resolveSibling("../lib").toString(),
-                pathOf("real/lib"));
-        write(caretaker, real, 0755, "");
-        bind(caretaker, starter.program().toString(), pathOf(real));
-        bind(caretaker, pathOf("bin/" + starter.name()), starter.program().toString());
+        tools.replaced().forEach((name, program) -> {
+            caretaker.call(Nr.SYMLINK, program.resolveSibling("../lib").toString(), pathOf("real/lib"));
+            writeWrapper(caretaker, name, tools.client());
+            write(caretaker, "real/bin/" + name, 0755, "");
+            bind(caretaker, program.toString(), pathOf("real/bin/" + name));
+            bind(caretaker, pathOf("bin/" + name), program.toString());
+        });
     }
 }

@@ -59,7 +59,7 @@ public final class PartNetwork implements PartLink {
     private static final int MAC_BYTES = 6;
 
     private final RecordFiles<NetworkRecord> files;
-    private final Set<InetAddress> peers;
+    private final Map<InetAddress, Part> peers;
     private final Map<Integer, PartRoute> connected = new ConcurrentHashMap<>();
     private volatile NetworkRecord record;
     private volatile boolean isRemoved;
@@ -69,8 +69,8 @@ public final class PartNetwork implements PartLink {
         this.files = files;
         this.record = record;
         peers = peersOf(record.job())
-                .mapToObj(position -> record.job().parts().get(position).host())
-                .collect(Collectors.toSet());
+                .mapToObj(position -> record.job().parts().get(position))
+                .collect(Collectors.toMap(Part::host, part -> part));
     }
 
     /** Returns the positions of the other parts of a job. */
@@ -164,8 +164,9 @@ public final class PartNetwork implements PartLink {
     }
 
     @Override
-    public boolean isPeer(InetAddress address) {
-        return peers.contains(address);
+    public boolean isPeer(InetAddress address, int port) {
+        Part peer = peers.get(address);
+        return peer != null && !peer.sitePorts().contains(port);
     }
 
     @Override
@@ -290,7 +291,8 @@ public final class PartNetwork implements PartLink {
      * and its loss ends the job anyway.
      */
     public void preventTimeouts(Supplier<Set<Integer>> members) {
-        if (TcpTable.of(namespace()).stream().anyMatch(row -> row.isUnanswered() && isPeer(row.peer()))) {
+        if (TcpTable.of(namespace()).stream()
+                .anyMatch(row -> row.isUnanswered() && isPeer(row.peer(), row.peerPort()))) {
             try (DescriptorPool pool = new DescriptorPool()) {
                 for (int fd : TcpSockets.of(members.get(), pool)) {
                     if (TcpRepair.leadsTo(fd, this::isPeer)) {

@@ -199,11 +199,13 @@ public final class PartNetworks {
         Part part = job.parts().get(job.position());
         try (Agent root = Agent.start(programs);
                 Agent caretaker = Agent.start(programs)) {
+            batchSystem.enterMounts(caretaker);
             NetworkNamespace namespace = enterNewNamespaces(caretaker, part);
             mounts.create(caretaker, job, batchSystem);
             PacketFilter.setClosed(namespace, true);
             int vni = createTunnel(caretaker, namespace, job, here);
             PartNetwork.addPeers(namespace, job);
+            NetworkExit.routeSitePorts(caretaker, namespace, job.parts());
             PartNetwork network = new PartNetwork(
                     files,
                     new NetworkRecord(

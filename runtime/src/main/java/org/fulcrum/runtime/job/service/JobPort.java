@@ -77,6 +77,7 @@ record JobPort(
             }
             case JobMessage.TunnelEnd end -> new TunnelTrials(context).serve(link, end);
             case JobMessage.Skip skip -> link.send(routes.answer(skip));
+            case JobMessage.Listens report -> link.send(routes.answer(report));
             case JobMessage.PartEnded end -> link.send(routes.answer(end));
             default -> throw new IOException("a connection cannot begin with this message");
         }

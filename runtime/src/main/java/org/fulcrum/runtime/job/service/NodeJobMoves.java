@@ -150,6 +150,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
         RelayLink relays = new RelayLink(context, handovers);
         PartRoutes routes = new PartRoutes(context, handovers, records);
         PartStarts starts = new PartStarts(context, routes);
+        context.processes().manageOrphans(starts::isUnmarkedMember);
         started = Optional.of(new Started(
                 context,
                 handovers,

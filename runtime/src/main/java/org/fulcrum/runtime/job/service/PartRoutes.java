@@ -48,6 +48,7 @@ final class PartRoutes implements PartPeers {
     private final JobContext context;
     private final Handovers handovers;
     private final MoveRecords records;
+    private final PartNotices notices;
     private final Set<PartNetwork> watched = ConcurrentHashMap.newKeySet();
     private final Set<Pair> asking = ConcurrentHashMap.newKeySet();
 
@@ -62,6 +63,7 @@ final class PartRoutes implements PartPeers {
         this.context = context;
         this.handovers = handovers;
         this.records = records;
+        notices = new PartNotices(context, handovers);
     }
 
     /** Continues with the networks of an earlier runtime. Must follow the takeover of its moves. */
@@ -308,6 +310,10 @@ final class PartRoutes implements PartPeers {
         return network.isPresent() ? new JobMessage.Done() : absence(end.jobId());
     }
 
+    JobMessage answer(JobMessage.Listens report) throws IOException {
+        return notices.answer(report).orElseGet(() -> absence(report.jobId()));
+    }
+
     /** Kills the processes of a part. Returns false if the part is moving; its next check then ends it. */
     private boolean end(PartNetwork network, boolean isLost) {
         Job job = network.job();
@@ -347,10 +353,12 @@ final class PartRoutes implements PartPeers {
         Job job = network.job();
         ProcessId first = new ProcessId(job.firstPid(), job.firstStartTicks());
         IntPredicate isPartner = peer -> job.position() == 0 || peer == 0;
+        Runnable serverCheck = notices.checkFor(network, report -> ask(new Pair(network, 0), report));
         while (!isClosed && !network.isRemoved()) {
             if (!first.awaitEnd(CHECK_INTERVAL_MILLIS)) {
                 if (handovers.ofJob(job.id()).isEmpty()) {
                     network.preventTimeouts(() -> context.home().members(job));
+                    serverCheck.run();
                 }
                 PartNetwork.peersOf(job).filter(isPartner).forEach(peer -> announce(new Pair(network, peer)));
             } else if (handovers.ofJob(job.id()).isEmpty()

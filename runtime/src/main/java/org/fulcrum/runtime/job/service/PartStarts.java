@@ -19,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Part;
@@ -63,23 +65,34 @@ final class PartStarts implements PartLauncher {
         this.routes = routes;
     }
 
+    /** Returns whether a process belongs to a part that has {@link BatchSystem#hasUnmarkedOrphans}. */
+    boolean isUnmarkedMember(int pid) {
+        return context.networks()
+                .ofProcess(pid)
+                .filter(network -> network.hasRun()
+                        && context.home().batchSystemOf(network.job()).hasUnmarkedOrphans())
+                .filter(network -> context.home().members(network.job()).contains(pid))
+                .isPresent();
+    }
+
     @Override
     public JobTicket prepare(Job job, List<String> nodes, JobOwner owner) throws IOException {
         return ask(
                         nodes.getFirst(),
-                        new JobMessage.ExpectFirstPart(withParts(job, nodes), owner, context.self()),
+                        new JobMessage.ExpectFirstPart(withParts(job, nodes, false), owner, context.self()),
                         JobMessage.Expected.class)
                 .ticket();
     }
 
-    private Job withParts(Job job, List<String> nodes) throws IOException {
-        List<Part> parts = onAll(
-                        nodes,
-                        i -> new JobMessage.Describe(job, nodes.get(Math.max(0, i - 1))),
-                        JobMessage.Described.class)
-                .stream()
-                .map(JobMessage.Described::part)
-                .toList();
+    private Job withParts(Job job, List<String> nodes, boolean isInAllocation) throws IOException {
+        List<JobMessage.Described> answers = onAll(
+                nodes, i -> new JobMessage.Describe(job, nodes.get(Math.max(0, i - 1))), JobMessage.Described.class);
+        for (JobMessage.Described answer : answers) {
+            if (isInAllocation && !answer.knowsAllocations()) {
+                throw new IOException(answer.part().name() + " runs an earlier release of Fulcrum");
+            }
+        }
+        List<Part> parts = answers.stream().map(JobMessage.Described::part).toList();
         if (parts.stream().map(Part::address).distinct().count() < parts.size()
                 || parts.stream().map(Part::hostName).distinct().count() < parts.size()) {
             throw new IOException("two of the nodes have the same address or host name");
@@ -89,8 +102,15 @@ final class PartStarts implements PartLauncher {
 
     @Override
     public List<String> startScript(
-            Job planned, List<String> nodes, JobOwner owner, Function<Job, List<String>> variables) throws IOException {
-        Job job = withParts(planned, nodes);
+            Job planned,
+            List<String> nodes,
+            JobOwner owner,
+            UnaryOperator<List<Part>> allocation,
+            Function<Job, List<String>> variables)
+            throws IOException {
+        Job job = planned.asFirstPart(
+                planned.command(),
+                allocation.apply(withParts(planned, nodes, true).parts()));
         String secret = newSecret();
         PartNetwork network = create(job, owner);
         int unusedPid = startProcess("script", network, owner, variablesOf(job, secret, variables.apply(job)));
@@ -130,7 +150,7 @@ final class PartStarts implements PartLauncher {
     JobMessage describe(Job job, String peer) throws IOException {
         requireAccepted(job, job.uid());
         new TunnelTrials(context).requireAny(List.of(peer));
-        return new JobMessage.Described(context.networks().describeNode());
+        return new JobMessage.Described(context.networks().describeNode(), true);
     }
 
     private void requireAccepted(Job job, int uid) throws IOException {

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux.network;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_BRIDGE;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_RAW;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
@@ -31,6 +32,8 @@ public final class Devices implements AutoCloseable {
     private static final int DELETE_ADDRESS = 21;
     private static final int NEW_ROUTE = 24;
     private static final int NEW_NEIGHBOUR = 28;
+    private static final int NEW_RULE = 32;
+    private static final int DELETE_RULE = 33;
     private static final int LINK_ADDRESS = 1;
     private static final int LINK_NAME = 3;
     private static final int LINK_MTU = 4;
@@ -52,7 +55,14 @@ public final class Devices implements AutoCloseable {
     private static final int ROUTE_DEVICE = 4;
     private static final int ROUTE_GATEWAY = 5;
     private static final int ROUTE_SOURCE = 7;
+    private static final int GATEWAY_TABLE = 100;
     private static final int MAIN_TABLE = 254;
+    private static final int LOCAL_TABLE = 255;
+    private static final int RULE_TARGET = 1;
+    private static final int RULE_PRIORITY = 6;
+    private static final int RULE_PROTOCOL = 22;
+    private static final int RULE_TARGET_PORTS = 24;
+    private static final int USE_TABLE = 1;
     private static final int STATIC = 4;
     private static final int LINK_SCOPE = 253;
     private static final int UNICAST = 1;
@@ -191,10 +201,10 @@ public final class Devices implements AutoCloseable {
                 request(DELETE_ADDRESS, 0, address(device, Integer.SIZE)).put(ADDRESS_LOCAL, address.getAddress()));
     }
 
-    private NetlinkMessage route(String device, int prefixBits, int scope, int flags, InetAddress source) {
+    private NetlinkMessage route(int table, String device, int prefixBits, int scope, int flags, InetAddress source) {
         return replacement(
                         NEW_ROUTE,
-                        ints(AF_INET | prefixBits << 8, MAIN_TABLE | STATIC << 8 | scope << 16 | UNICAST << 24, flags))
+                        ints(AF_INET | prefixBits << 8, table | STATIC << 8 | scope << 16 | UNICAST << 24, flags))
                 .put(ROUTE_DEVICE, index(device))
                 .put(ROUTE_SOURCE, source.getAddress());
     }
@@ -212,15 +222,38 @@ public final class Devices implements AutoCloseable {
         setNeighbour(device, target, mac);
         require(
                 "adding a route to " + target.getHostAddress(),
-                route(device, Integer.SIZE, LINK_SCOPE, 0, source).put(ROUTE_TARGET, target.getAddress()));
+                route(MAIN_TABLE, device, Integer.SIZE, LINK_SCOPE, 0, source).put(ROUTE_TARGET, target.getAddress()));
     }
 
     /** Sends all other packets to a neighbour on a device. */
     public void setDefaultRoute(String device, InetAddress source, InetAddress gateway, byte[] mac) {
         setNeighbour(device, gateway, mac);
+        for (int table : List.of(MAIN_TABLE, GATEWAY_TABLE)) {
+            require(
+                    "adding the default route",
+                    route(table, device, 0, 0, ON_LINK, source).put(ROUTE_GATEWAY, gateway.getAddress()));
+        }
+    }
+
+    private static NetlinkMessage rule(int type, int prefixBits, int table, int priority) {
+        return request(type, 0, ints(AF_INET | prefixBits << 8, table | USE_TABLE << 24, 0))
+                .put(RULE_PRIORITY, priority);
+    }
+
+    /** Lets the rules of {@link #sendToGateway} precede the namespace's own addresses. Must be called only once. */
+    public void postponeOwnAddresses() {
+        require("adding a routing rule", rule(NEW_RULE, 0, LOCAL_TABLE, 2));
+        require("removing a routing rule", rule(DELETE_RULE, 0, LOCAL_TABLE, 0));
+    }
+
+    /** Sends the packets for a TCP port along the default route, even if their address has a route of its own. */
+    public void sendToGateway(InetAddress target, int port) {
         require(
-                "adding the default route",
-                route(device, 0, 0, ON_LINK, source).put(ROUTE_GATEWAY, gateway.getAddress()));
+                "adding a routing rule for port " + port,
+                rule(NEW_RULE, Integer.SIZE, GATEWAY_TABLE, 1)
+                        .put(RULE_TARGET, target.getAddress())
+                        .put(RULE_PROTOCOL, new byte[] {IPPROTO_TCP})
+                        .put(RULE_TARGET_PORTS, port << Short.SIZE | port));
     }
 
     /** Lets a device of VXLAN send the frames for a neighbour to a host. */

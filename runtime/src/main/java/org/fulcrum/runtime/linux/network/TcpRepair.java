@@ -44,7 +44,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -103,7 +103,7 @@ public final class TcpRepair {
         return Byte.toUnsignedInt(get(fd, IPPROTO_TCP, TCP_INFO, Long.BYTES)[6]);
     }
 
-    static byte[] addressOf(int fd) {
+    public static byte[] addressOf(int fd) {
         ByteBuffer address = struct(MAX_ADDRESS_BYTES);
         ByteBuffer length = ints(MAX_ADDRESS_BYTES);
         RUNTIME.require("getsockname", Nr.GETSOCKNAME, fd, address, length);
@@ -120,10 +120,12 @@ public final class TcpRepair {
                         : 0);
     }
 
-    /** Returns whether a socket is connected to one of some hosts, or connects to one. */
-    public static boolean leadsTo(int fd, Predicate<InetAddress> hosts) {
+    /** Returns whether a socket is connected to one of some hosts and ports, or connects to one. */
+    public static boolean leadsTo(int fd, BiPredicate<InetAddress, Integer> ends) {
         byte[] peer = peerOf(fd);
-        return peer.length > 0 && stateOf(fd) != TCP_CLOSE && hosts.test(hostOf(peer));
+        return peer.length > 0
+                && stateOf(fd) != TCP_CLOSE
+                && ends.test(hostOf(peer), (int) ByteBuffer.wrap(peer).getChar(2));
     }
 
     /** Returns the host of an address of IPv4 or IPv6. */

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.platform.ProcessImage;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.ThreadScheduling;
@@ -45,6 +46,23 @@ public final class ProcessorMasks {
     public static ThreadImage withMask(ThreadImage t, byte[] mask) {
         return t.withScheduling(new ThreadScheduling(
                 t.scheduling().attributes(), mask, t.scheduling().timerSlackNanos()));
+    }
+
+    /**
+     * Returns a mask for another set of processors: the n-th old processor becomes the n-th new one. Returns the empty
+     * mask, which means no restriction, for a thread that has had all old processors.
+     */
+    public static byte[] translate(byte[] mask, BitSet from, BitSet to) {
+        BitSet wanted = BitSet.valueOf(mask);
+        int[] old = from.stream().toArray();
+        int[] next = to.stream().toArray();
+        BitSet result = new BitSet();
+        if (next.length > 0 && !from.stream().allMatch(wanted::get)) {
+            IntStream.range(0, old.length)
+                    .filter(position -> wanted.get(old[position]))
+                    .forEach(position -> result.set(next[position % next.length]));
+        }
+        return result.toByteArray();
     }
 
     /** Returns the processors of a thread. A thread without a restriction has those of the host. */

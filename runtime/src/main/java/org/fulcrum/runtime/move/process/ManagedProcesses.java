@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -55,6 +56,7 @@ public final class ManagedProcesses implements AutoCloseable {
     private final AtomicLong lostCount = new AtomicLong();
     private final DescendantSearch descendantSearch;
     private final Thread watchThread;
+    private volatile IntPredicate isOrphanOfJob = _ -> false;
 
     /**
      * Creates an empty set, and starts the thread that finds descendants and ended processes.
@@ -73,8 +75,14 @@ public final class ManagedProcesses implements AutoCloseable {
         this.mailboxes = mailboxes;
         this.onChange = onChange;
         this.onNewDescendant = onOffspring;
-        descendantSearch = new DescendantSearch(pid -> ManagedMarker.isMarked(pid, nodeName), this::inheritedTerms);
+        descendantSearch = new DescendantSearch(
+                pid -> ManagedMarker.isMarked(pid, nodeName) || isOrphanOfJob.test(pid), this::inheritedTerms);
         watchThread = Thread.ofPlatform().daemon().name("children and ends").start(this::watchProcesses);
+    }
+
+    /** Sets the test for further orphans that must be managed, although they lack the {@link ManagedMarker}. */
+    public void manageOrphans(IntPredicate test) {
+        isOrphanOfJob = test;
     }
 
     /**

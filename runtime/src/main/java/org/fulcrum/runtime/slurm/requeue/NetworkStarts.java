@@ -24,10 +24,9 @@ import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
  */
 public final class NetworkStarts {
     /** The beginning of each warning about a job that must start without its network. */
-    static final String WITHOUT = "the job runs without a job network: ";
+    private static final String WITHOUT = "the job runs without a job network: ";
 
     private static final String VARIABLE = "FULCRUM_NETWORK";
-    private static final Duration SETTINGS_AGE = Duration.ofMinutes(1);
 
     private final SlurmContext context;
     private final Map<ProcessId, Job> planned = new ConcurrentHashMap<>();
@@ -52,14 +51,6 @@ public final class NetworkStarts {
                 .filter(_ -> !proxy.variable(VARIABLE).matches("|on|off"));
     }
 
-    /** Returns why a job cannot have a job network. Does not ask the controller. */
-    static Optional<String> obstacle(SlurmAllocation proxy) {
-        if (!proxy.variable("SLURM_JOB_CPUS_PER_NODE").matches("\\d+(\\(x\\d+\\))?")) {
-            return Optional.of("its nodes have different numbers of CPUs; submit it with --ntasks-per-node");
-        }
-        return Optional.of("the site gives the job private directories").filter(_ -> proxy.hasPrivateDirectories());
-    }
-
     /** Stores the job that a proxy will start, and returns its id. */
     String plan(int proxyPid, Job job) {
         planned.keySet().removeIf(other -> !other.isAlive());
@@ -81,11 +72,18 @@ public final class NetworkStarts {
             if (slurmJob.demands().hasDevices() || slurmJob.demands().isHeterogeneous()) {
                 throw new IOException("it is heterogeneous, or has generic resources, such as GPUs");
             }
-            InnerSlurm inner = InnerSlurm.of(context.cluster().settings().get(SETTINGS_AGE));
+            InnerSlurm inner = InnerSlurm.of(context.cluster().settings().get(Duration.ZERO));
             List<String> nodes = context.peers().nodesOf(slurmJob);
             if (nodes.size() > Part.MAX_COUNT || !nodes.getFirst().equals(context.self())) {
                 throw new IOException(
                         "it has more than " + Part.MAX_COUNT + " nodes, or its script does not run on the first one");
+            }
+            List<Integer> processors = InnerSlurm.processorsPerNode(context.local()
+                    .allocationOf(caller.pid())
+                    .map(proxy -> proxy.variable("SLURM_JOB_CPUS_PER_NODE"))
+                    .orElse(""));
+            if (processors.size() != nodes.size()) {
+                throw new IOException("SLURM_JOB_CPUS_PER_NODE does not describe its nodes");
             }
             return new Result(
                     true,
@@ -96,6 +94,7 @@ public final class NetworkStarts {
                                     job,
                                     nodes,
                                     CallerRights.of(caller),
+                                    parts -> inner.allocate(parts, processors),
                                     first -> inner.variables(first, slurmJob.demands()))
                             .stream()
                             .findFirst());

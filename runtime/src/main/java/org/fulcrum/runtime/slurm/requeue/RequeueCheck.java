@@ -122,13 +122,13 @@ record RequeueCheck(
                                 .map(SlurmSettings.Problem::describe)
                                 .toList(),
                         HandoverWarnings.ofScript(script),
-                        proxy.bindingWarnings())
+                        job.isPart() ? List.<String>of() : proxy.bindingWarnings())
                 .flatMap(List::stream)
                 .map(Obstacle.SLURM::warning)
                 .toList();
         return new RequeueCheck(
                 job,
-                slurmJob,
+                slurmJob.withRoomFor(job.parts()),
                 proxy,
                 node,
                 partitions.stream()

@@ -292,14 +292,12 @@ public final class SlurmJobs {
         Optional<SlurmAllocation> asking = Optional.of(proxy)
                 .filter(_ -> NetworkStarts.isWanted(
                         proxy, context.slurmPorts().rules().get()));
-        Optional<String> obstacle = asking.flatMap(NetworkStarts::obstacle).map(NetworkStarts.WITHOUT::concat);
         return new Start(
                 Optional.empty(),
                 false,
-                asking.filter(_ -> obstacle.isEmpty()).map(_ -> networks.plan(pid, planned.get())),
+                asking.map(_ -> networks.plan(pid, planned.get())),
                 Stream.of(
                                 SlurmProtection.warnings(proxy).stream(),
-                                obstacle.stream(),
                                 NetworkStarts.warning(proxy).stream(),
                                 context.totalTimeOf(proxy).warning().stream())
                         .flatMap(lines -> lines)

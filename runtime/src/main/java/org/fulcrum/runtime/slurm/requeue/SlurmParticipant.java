@@ -6,6 +6,7 @@ import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,6 +27,7 @@ import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
+import org.fulcrum.runtime.linux.proc.Scheduling;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.platform.CapturedProcess;
@@ -46,6 +48,7 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
     private final Job job;
     private final Supplier<Optional<BatchProxy>> task;
     private List<Path> keeperGroups = List.of();
+    private BitSet processors = new BitSet();
 
     SlurmParticipant(String self, Job job) {
         this(self, job, () -> BatchProxy.find(self, job));
@@ -116,7 +119,16 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
         keeperGroups = JobGroups.groupsOf(ancestor.localPid());
         proxy.admit(ancestor.localPid());
         proxy.shareProcessors(ancestor.localPid());
+        processors = BitSet.valueOf(Scheduling.processorsOf(proxy.pid()));
+        enterMounts(proxy, ancestor);
+    }
 
+    @Override
+    public void enterMounts(Agent root) throws IOException {
+        enterMounts(awaitProxyOfPart(), root);
+    }
+
+    private static void enterMounts(BatchProxy proxy, Agent ancestor) throws IOException {
         int mounts = ancestor.require("finding the proxy", Nr.OPEN, "/proc/" + proxy.pid() + "/ns/mnt", O_RDONLY);
         if (proxy.hasOwnMounts(JobUnits.parent()) && isOfNode(ancestor, mounts)) {
             ancestor.require("entering the mounts of the allocation", Nr.SETNS, mounts, CLONE_NEWNS);
@@ -139,6 +151,10 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
         }
     }
 
+    private BatchProxy awaitProxyOfPart() throws IOException {
+        return awaitProxy(found -> job.position() == 0 || found.awaits(job.id()));
+    }
+
     /** Returns the proxy that waits for a job on this node. Waits up to 20 s for its start. */
     private BatchProxy awaitProxy(Predicate<BatchProxy> isMeant) throws IOException {
         long deadline = System.nanoTime() + PROXY_TIMEOUT_NANOS;
@@ -152,10 +168,13 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
         throw new IOException("Slurm has not started job " + job.slurmId() + " on " + self + " within 20 s");
     }
 
-    /** The numbers of the processors in the new allocation differ, so each thread gets all of them. */
+    /** The numbers of the CPUs in the new allocation differ. If the old ones are unknown, a thread gets all CPUs. */
     @Override
-    public CapturedProcess adapt(CapturedProcess sent) {
-        return sent.with(sent.image().mapThreads(thread -> ProcessorMasks.withMask(thread, new byte[0])));
+    public CapturedProcess adapt(CapturedProcess sent, BitSet oldProcessors) {
+        return sent.with(sent.image()
+                .mapThreads(thread -> ProcessorMasks.withMask(
+                        thread,
+                        ProcessorMasks.translate(thread.scheduling().processorMask(), oldProcessors, processors))));
     }
 
     /**
@@ -182,7 +201,7 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
     /** The parent of the first part is its witness, which must end with the allocation. */
     @Override
     public void afterStart(int firstPid) throws IOException {
-        BatchProxy proxy = awaitProxy(found -> job.position() == 0 || found.awaits(job.id()));
+        BatchProxy proxy = awaitProxyOfPart();
         if (job.position() == 0) {
             proxy.admit(ProcFs.parent(firstPid).orElseThrow(() -> new IOException("the script has ended")));
         }
@@ -190,10 +209,22 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
         proxy.shareProcessors(firstPid);
     }
 
+    /** The inner slurmstepd overwrites its environment with its title. */
     @Override
-    public Optional<TaskStarter> taskStarter() throws IOException {
-        Path srun =
-                ChildProcesses.find("srun").orElseThrow(() -> new JobRefused(Obstacle.SLURM, self + " has no srun"));
-        return Optional.of(new TaskStarter(srun.toRealPath(), "srun", InnerSlurm.script()));
+    public boolean hasUnmarkedOrphans() {
+        return true;
+    }
+
+    @Override
+    public String withoutNetwork() {
+        return "submit the job with FULCRUM_NETWORK=off";
+    }
+
+    @Override
+    public Optional<Tools> tools() throws IOException {
+        if (ChildProcesses.find("srun").isEmpty()) {
+            throw new JobRefused(Obstacle.SLURM, self + " has no srun");
+        }
+        return Optional.of(InnerSlurm.tools());
     }
 }

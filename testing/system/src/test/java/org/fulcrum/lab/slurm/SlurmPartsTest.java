@@ -93,14 +93,6 @@ class SlurmPartsTest extends SlurmSite {
     }
 
     @Test
-    void jobWithUnequalSharesRunsWithoutItsNetworkAndWarns() throws IOException {
-        try (BatchJob job = new BatchJob(lab, WITH_NETWORK + "-w n1,n2 -N2 -n $((1 + $(nproc)))", STEPS)) {
-            assertContains("without a job network", job.text("err"));
-            assertContains("no job network", job.migrate("n3").errors());
-        }
-    }
-
-    @Test
     void jobWithTwoNodesLivesThroughARebootOfBothOnAFullCluster() throws IOException {
         try (BatchJob job = new BatchJob(lab, TWO_NODES, STEPS)) {
             List<String> boots = List.of(lab.bootOf("n1"), lab.bootOf("n2"));

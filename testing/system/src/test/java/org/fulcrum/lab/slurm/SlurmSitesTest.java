@@ -81,20 +81,41 @@ class SlurmSitesTest extends SlurmSite {
         }
     }
 
-    @Test
-    void jobWithAPrivateTmpMovesIntoThatOfItsNewAllocation() throws IOException {
+    /** Gives each task a private /tmp until the result is closed. */
+    private Closeable usePrivateTmp() throws IOException {
         Path slurm = lab.stateDirectory().resolve("slurm");
         Files.writeString(slurm.resolve("private.c"), PRIVATE_TMP);
         run("cd " + slurm
                 + "; set -- $(scontrol --version | tr -c '0-9\\n' ' '); gcc -shared -fPIC -o private.so -DVERSION=$(($1 << 16 | ${2#0} << 8 | $3)) private.c;"
                 + " echo required $PWD/private.so >plugstack.conf; scontrol reconfigure");
-        try (BatchJob job = new BatchJob(lab, "", "touch -d 2001-01-01 /tmp/old; " + SCRIPT)) {
+        return () -> run("rm " + slurm + "/plugstack.conf; scontrol reconfigure");
+    }
+
+    @Test
+    void partsOfAJobWithAPrivateTmpKeepTheirFiles() throws IOException {
+        String script = "srun sh -c 'echo $SLURM_PROCID >/tmp/rank'; " + PAUSE + "srun cat /tmp/rank | sort";
+        try (Closeable _ = usePrivateTmp();
+                BatchJob job = new BatchJob(lab, "--export=ALL,FULCRUM_NETWORK=on -w n1,n2 -N2 -n2", script)) {
+            for (String node : List.of("n1", "n2")) {
+                assertEquals("1", BatchJob.shell(lab, node, "ls /tmp/rank /tmp/private.*/rank | grep -c private"));
+            }
+            run("fulcrum migrate --job " + job.name() + "/n2 n3");
+            assertEquals("1", run("find /tmp/private.* -name rank | wc -l"));
+            run("fulcrum hibernate " + job.name() + " && fulcrum resume " + job.name());
+            job.resume();
+            job.awaitFields("COMPLETED", "State");
+            assertEquals("0\n1", job.text("out"));
+        }
+    }
+
+    @Test
+    void jobWithAPrivateTmpMovesIntoThatOfItsNewAllocation() throws IOException {
+        try (Closeable _ = usePrivateTmp();
+                BatchJob job = new BatchJob(lab, "", "touch -d 2001-01-01 /tmp/old; " + SCRIPT)) {
             assertContains("moved from n1 to n2", job.migrate("n2").requireSuccess());
             assertEquals("1", BatchJob.shell(lab, "n2", "find /tmp/private.* -name old | wc -l"));
             job.migrate("n3").requireSuccess();
             assertEndsOn("n3", job);
-        } finally {
-            run("rm " + slurm + "/plugstack.conf; scontrol reconfigure");
         }
     }
 
