@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
 import org.fulcrum.runtime.platform.Numbered;
 
 /**
@@ -26,6 +27,11 @@ public record Part(
         @Numbered(9) List<Integer> sitePorts) {
     /** Max number of parts of a job. */
     public static final int MAX_COUNT = 256;
+
+    /** The list of jobs of release 0.3 has no ports. */
+    public Part {
+        sitePorts = Objects.requireNonNullElse(sitePorts, List.of());
+    }
 
     /** Creates a part without a batch system. */
     public Part(String name, String hostName, String address, int prefixBits, String device, int mtu, int processors) {

@@ -14,12 +14,12 @@ import org.fulcrum.lab.Lab;
 
 /** Measures the first srun of a batch job with a job network. This srun also starts the job's inner Slurm. */
 final class FirstSrun {
-    /** Prints the nanoseconds of an srun with one task per node, and whether the tasks ran in an inner Slurm. */
+    /** Prints the nanoseconds of an srun with one task per node, and whether that srun has started an inner Slurm. */
     private static final String SCRIPT = """
             start=$(date +%s%N)
-            settings=$(srun sh -c 'echo $SLURM_CONF') || exit
+            srun true || exit
             nanos=$(($(date +%s%N) - start))
-            case $settings in "${FULCRUM_SLURM_DIRECTORY:-none}"/*) inner=true ;; *) inner=false ;; esac
+            if [ -e "${FULCRUM_SLURM_DIRECTORY:-/none}/ready" ]; then inner=true; else inner=false; fi
             echo inner=$inner nanos=$nanos
             """;
 
