@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.slurm.PowerSaving;
 import org.fulcrum.runtime.slurm.SiteReservations;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -47,6 +48,9 @@ record RequeueCheck(
 
     /** With {@code enable_stepmgr}, this variable names the node that manages the steps of a job. */
     private static final String STEP_MANAGER = "SLURM_STEPMGR";
+
+    /** This release allocates MinCPUsNode on each node. Release 24.11 allocates only the CPUs of the tasks. */
+    private static final int LAST_RELEASE_WITH_EVEN_SHARES = 2205;
 
     /** Assumed max difference between the clocks of the controller and of this node. */
     private static final long CLOCK_SKEW_SECONDS = 1;
@@ -94,7 +98,8 @@ record RequeueCheck(
         }
         SlurmAllocation proxy = localChecks(context, job);
         SlurmSettings settings = context.cluster().settings().get(maxAge);
-        Optional<String> setting = settingsObstacle(proxy, job.position() == 0, settings);
+        Optional<String> setting = settingsObstacle(proxy, job.position() == 0, settings)
+                .or(() -> sharesObstacle(job.parts(), settings.release()));
         if (setting.isPresent()) {
             throw refusal(job, setting.get());
         }
@@ -143,6 +148,15 @@ record RequeueCheck(
                 PowerSaving.idleLimit(context.slurm(), settings, node, partitions),
                 startsSteps,
                 keepsOutput(proxy, settings));
+    }
+
+    /** Any part may resume on any node, so each node must give the job as many CPUs as its largest part has. */
+    static Optional<String> sharesObstacle(List<Part> parts, int release) {
+        boolean areUnequal =
+                parts.stream().mapToInt(Part::allocatedProcessors).distinct().count() > 1;
+        return Optional.of(
+                        "has different numbers of CPUs on its nodes, and a part could get fewer after a requeue; next time, submit it with --ntasks-per-node")
+                .filter(_ -> areUnequal && release > LAST_RELEASE_WITH_EVEN_SHARES);
     }
 
     private static Optional<String> settingsObstacle(SlurmAllocation proxy, boolean hasOutput, SlurmSettings settings) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
@@ -197,5 +198,17 @@ class HandoverRulesTest {
                 Long.toString(1_000 + leftSeconds)));
 
         assertEquals(isShortened, Turn.isDelayed(sibling, Set.of(delayedId), 1_000));
+    }
+
+    @Test
+    void unequalPartsStayIfSlurmWouldNotEvenThemOut() {
+        Part one = new Part("n1", "n1", "10.0.0.1", 24, "eth0", 1500, 2).inAllocation(1, List.of());
+        List<Part> unequal = List.of(one, one.inAllocation(2, List.of()));
+        assertEquals(
+                List.of(false, true, false),
+                List.of(
+                        RequeueCheck.sharesObstacle(unequal, 2205).isPresent(),
+                        RequeueCheck.sharesObstacle(unequal, 2411).isPresent(),
+                        RequeueCheck.sharesObstacle(List.of(one, one), 2411).isPresent()));
     }
 }
