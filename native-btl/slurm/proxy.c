@@ -129,7 +129,8 @@ static void pass_on_signal(int signals, pid_t script)
 	int number = (int)info.ssi_signo;
 	bool to_group = witness_has_signal(number);
 
-	if (number == SIGTERM && (script == 0 || is_leaving(script) || ticket_job_is_aborted()))
+	/* The question to the node can take long, and the script may begin to leave meanwhile. */
+	if (number == SIGTERM && (script == 0 || is_leaving(script) || ticket_job_is_aborted() || is_leaving(script)))
 		end_like(W_EXITCODE(0, SIGTERM));
 	if (script == 0)
 		sigaddset(&waiting[to_group], number);

@@ -49,6 +49,31 @@ class RaceScenariosTest {
         }
     }
 
+    /** The job is detached, and its daemon dies, while the proxy still asks that daemon about a SIGTERM. */
+    @Test
+    void sigtermThatHasWaitedForTheDaemonMissesADetachedJob() {
+        for (int seed = 0; seed < 150; seed++) {
+            try (VirtualCluster cluster = new VirtualCluster(seed, 3, true)) {
+                UserJob job = cluster.submit(1, true, 0);
+                cluster.time.run(15_000);
+                cluster.atFaultPoint = (machine, point) -> {
+                    if (point == SlurmFaultPoint.SLURM_RESERVED) {
+                        cluster.slurm.slowUntil = cluster.time.millis() + 8_000;
+                        cluster.slurm.model.preempt(job.slurmId, 1);
+                    } else if (point == SlurmFaultPoint.SLURM_DETACHED) {
+                        cluster.atFaultPoint = (_, _) -> {};
+                        machine.killDaemon(8_000);
+                    }
+                };
+                cluster.move(job.running().getFirst(), Job.STORAGE);
+                cluster.time.run(20_000);
+
+                new Recovery(cluster, () -> true).await();
+                assertTrue(job.running().stream().noneMatch(copy -> copy.isSignalled) || job.isExcused);
+            }
+        }
+    }
+
     /** Slurm may start the job on the target while the cancellation holds it. */
     @Test
     void protectedJobRestartsIfItsNodeDiesAfterASecondRequeue() {

@@ -201,7 +201,7 @@ final class VirtualProxy implements SlurmAllocation {
         process.after(KILL_WAIT_MILLIS, this::kill);
         process.schedule(Duration.ofMillis(cluster.between(5, 200)), () -> {
             Optional<JobCopy> copy = script.filter(found -> found.allocation.isPresent());
-            if (copy.isPresent() && !restarts()) {
+            if (copy.isPresent() && !restarts() && copy.get().allocation.isPresent()) {
                 excuse(copy.get());
                 copy.get().isSignalled = true;
                 machine.note(copy.get().job.id() + " gets SIGTERM");
