@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Tries the package of a node beside the Slurm of Debian 13: two virtual machines with systemd and cgroup v2, NFS, and
-# slurmdbd with a limit of a QOS. A job moves, hibernates, and outlives the reboot of its node. Requires root.
+# slurmdbd with multifactor priorities and a limit of a QOS. slurm-site/check.sh goes from the survey to the removal.
+# Requires root.
 #
 #   slurm-site.sh PACKAGE.deb
 #
-# The processors are emulated, so this takes about 20 minutes. With KEEP=1, the machines run until Ctrl-C.
+# The processors are emulated, so this takes about 30 minutes. With KEEP=1, the machines run until Ctrl-C.
 set -euo pipefail
 
 here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
@@ -15,7 +16,7 @@ readonly boot_seconds=900
 if [ "$$" != 1 ]; then
   "$here/vm.sh" prepare >&2
   model=$("$here/debian-root.sh" trixie slurmctld slurmd slurmdbd slurm-client slurm-wlm-basic-plugins \
-    slurm-wlm-mysql-plugin munge mariadb-server nfs-kernel-server)
+    slurm-wlm-mysql-plugin munge mariadb-server nfs-kernel-server passt openmpi-bin libopenmpi-dev gcc libc6-dev)
   work=$(mktemp -d /var/tmp/fulcrum-slurm-site.XXXXXX)
   trap 'rm -rf --one-file-system "$work"' EXIT
   unshare --net --mount --pid --fork --kill-child --mount-proc "$here/slurm-site.sh" "$package" "$model" "$work"
@@ -37,6 +38,7 @@ install_everything() {
   cp -r "$here/slurm-site" "$root/site"
   ssh-keygen -qt ed25519 -N '' -f "$work/key"
   install -Dm 600 "$work/key.pub" "$root/root/.ssh/authorized_keys"
+  install -m 600 "$work/key" "$root/root/.ssh/id_ed25519"
   unshare --mount --root "$root" sh -ec 'mount -t proc proc /proc; /site/install.sh'
 }
 
@@ -58,7 +60,7 @@ start_machine() { # NUMBER
 
 await_machine() { # NODE
   local deadline=$((SECONDS + boot_seconds))
-  until on "$1" 'systemctl --quiet is-active fulcrum && systemctl --quiet is-active slurmd' 2>/dev/null; do
+  until on "$1" 'systemctl --quiet is-active slurmd' 2>/dev/null; do
     [ "$SECONDS" -lt "$deadline" ] || { say "$1 has not started: $(tail -n 20 "$work/$1.log")" && exit 1; }
     sleep 5
   done

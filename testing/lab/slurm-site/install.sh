@@ -3,6 +3,7 @@
 set -eu
 dpkg --install /package.deb
 useradd --uid 2000 --create-home --base-dir /shared --shell /bin/bash ann
+mpicc -O -o /shared/ann/ring /site/ring.c
 install -d -m 1777 /shared/checkpoints
 echo '/shared 10.77.0.0/24(rw,no_subtree_check,fsid=7)' >/etc/exports
 printf '127.0.0.1 localhost\n10.77.0.1 n1\n10.77.0.2 n2\n' >/etc/hosts
@@ -17,12 +18,14 @@ bind.address=
 seeds=n1,n2
 warm.up=no
 automation=manual
+slurm.movable=all
 checkpoint.directory=/shared/checkpoints
 reboot.command=systemctl reboot
 reboot.check=systemd-run --wait --pipe --quiet test -d /shared/ann
 END
 
-cp /usr/share/fulcrum/slurm/job_submit.lua /etc/slurm/
+printf 'StrictHostKeyChecking no\nLogLevel error\n' >/root/.ssh/config
+printf '#!/bin/sh\nrm -rf "/tmp/job.$SLURM_JOB_ID"\n' | install /dev/stdin /etc/slurm/epilog
 printf 'CgroupPlugin=cgroup/v2\nConstrainCores=yes\nConstrainRAMSpace=yes\n' >/etc/slurm/cgroup.conf
 cat >/etc/slurm/slurm.conf <<END
 ClusterName=site
@@ -40,9 +43,11 @@ SelectTypeParameters=CR_Core_Memory
 DefMemPerCPU=100
 AccountingStorageType=accounting_storage/slurmdbd
 AccountingStorageEnforce=limits,qos
-JobSubmitPlugins=lua
-JobFileAppend=1
-Prolog=/usr/bin/fulcrum-slurm
+PriorityType=priority/multifactor
+PriorityWeightAge=1000
+PriorityWeightFairshare=10000
+ReturnToService=2
+Epilog=/etc/slurm/epilog
 NodeName=n[1-2] CPUs=2 RealMemory=800
 PartitionName=all Nodes=ALL Default=YES
 END
@@ -61,4 +66,4 @@ for unit in fulcrum slurmdbd slurmctld slurmd; do
   printf '[Unit]\nRequiresMountsFor=/shared\n[Service]\nRestart=on-failure\nRestartSec=10\nTimeoutStartSec=15min\n' \
     >"/etc/systemd/system/$unit.service.d/emulation.conf"
 done
-systemctl --quiet enable systemd-networkd systemd-networkd-wait-online fulcrum slurmdbd slurmctld slurmd
+systemctl --quiet enable systemd-networkd systemd-networkd-wait-online slurmdbd slurmctld slurmd
