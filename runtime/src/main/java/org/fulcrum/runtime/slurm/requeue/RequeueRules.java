@@ -143,7 +143,11 @@ final class RequeueRules {
             return mayResume ? Step.FINISH : Step.REQUEUE;
         }
         Optional<Ticket> ticket = Ticket.of(job);
-        if (job.restarts() > record.restarts() + 1
+        // A preemption also counts as a requeue. A held job that still waits to move needs this handover's release.
+        boolean needsRelease = job.isHeld()
+                && ticket.filter(stored -> stored.state() == Ticket.State.MOVING)
+                        .isPresent();
+        if ((job.restarts() > record.restarts() + 1 && !needsRelease)
                 || ticket.filter(stored -> stored.restarts() > record.restarts())
                         .isPresent()) {
             return Step.FINISH; // another node has requeued the job meanwhile

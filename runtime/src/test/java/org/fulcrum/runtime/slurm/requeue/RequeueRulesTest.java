@@ -141,6 +141,7 @@ class RequeueRulesTest {
         "PENDING - 1, (storage), -1, QUEUE",
         "RUNNING n3 1, (storage), -1, FINISH",
         "PENDING - 2, (storage), -1, FINISH",
+        "PENDING - 2 JobHeldUser, (storage), -1, QUEUE",
         "PENDING - 1, n2, -1, RELEASE",
         "PENDING - 1, n2, 29, WAIT",
         "PENDING - 1, n2, 31, DROP_TARGET",
