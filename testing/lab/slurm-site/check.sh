@@ -116,7 +116,8 @@ sacctmgr -i add qos one MaxJobsPerUser=1 >/dev/null
 sacctmgr -i add account physics >/dev/null
 sacctmgr -i add user ann account=physics qos=one defaultqos=one >/dev/null
 await 'scontrol show assoc users=ann | grep "Account=physics UserName=ann"'
-for step in ${*:-survey enable migrate_and_hibernate reboot_under_mpi crash_under_protection disable_and_remove}; do
+[ $# -gt 0 ] || set -- survey enable migrate_and_hibernate reboot_under_mpi crash_under_protection disable_and_remove
+for step in "$@"; do
   echo "## $step"
   "$step"
 done

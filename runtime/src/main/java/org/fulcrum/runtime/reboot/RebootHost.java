@@ -28,7 +28,7 @@ import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
-import org.fulcrum.runtime.slurm.requeue.KeptRooms;
+import org.fulcrum.runtime.slurm.requeue.ticket.KeptRooms;
 import org.fulcrum.runtime.work.SystemWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.lab.RebootLab;
 
 /** Reboots a full Slurm cluster, one node at a time: with Fulcrum, and with {@code scontrol reboot ASAP} alone. */
 record RebootBench(RebootLab lab) {

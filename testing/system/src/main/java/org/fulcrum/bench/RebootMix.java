@@ -3,6 +3,7 @@ package org.fulcrum.bench;
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.lab.RebootLab;
 
 /** The jobs of an ordinary site: multi-node jobs, srun, a protected job, two that cannot leave, and a long queue. */
 final class RebootMix {

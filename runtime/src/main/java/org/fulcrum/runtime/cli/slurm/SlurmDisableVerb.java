@@ -13,7 +13,7 @@ import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmLeftovers;
 import org.fulcrum.runtime.slurm.SlurmSettings;
-import org.fulcrum.runtime.slurm.requeue.JobDependence;
+import org.fulcrum.runtime.slurm.requeue.ticket.JobDependence;
 import org.fulcrum.runtime.slurm.setup.FileChange;
 import org.fulcrum.runtime.slurm.setup.SlurmSetup;
 import picocli.CommandLine.Command;

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.job.examination.ProvenDirectories;
 import org.fulcrum.runtime.job.increment.NodeIncrements;
 import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.job.network.PartNetworks;
+import org.fulcrum.runtime.job.network.PartPeers;
 import org.fulcrum.runtime.job.protection.Guards;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.agent.Agent;

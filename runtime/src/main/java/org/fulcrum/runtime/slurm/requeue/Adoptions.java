@@ -8,6 +8,8 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
 
 /**
  * Gives a stored job to a new Slurm job of the same user, after its own Slurm job has ended. Each step can be repeated.

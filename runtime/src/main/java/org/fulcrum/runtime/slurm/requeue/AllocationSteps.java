@@ -10,6 +10,7 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

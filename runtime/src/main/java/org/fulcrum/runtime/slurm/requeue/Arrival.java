@@ -23,6 +23,8 @@ import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

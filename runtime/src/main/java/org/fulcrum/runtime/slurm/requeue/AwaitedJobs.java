@@ -13,6 +13,7 @@ import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

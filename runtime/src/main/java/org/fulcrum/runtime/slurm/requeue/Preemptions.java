@@ -10,6 +10,7 @@ import org.fulcrum.runtime.lifecycle.ports.Evictions;
 import org.fulcrum.runtime.slurm.PreemptModes;
 import org.fulcrum.runtime.slurm.Recent;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -22,6 +22,8 @@ import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.slurm.requeue.ticket.SideFiles;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 
 /**
  * Checks whether a running job can leave its allocation, and in which way. Asks the controller.

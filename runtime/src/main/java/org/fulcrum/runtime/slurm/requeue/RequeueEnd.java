@@ -9,6 +9,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 
 /**
  * The last steps of a {@link Requeue}. They complete its result, and remove what it has left in Slurm and on the node.

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.slurm.requeue;
 
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 
 /**
  * The stored state of a {@link Requeue}. Everything else is read from Slurm and from the control groups. Release 0.2

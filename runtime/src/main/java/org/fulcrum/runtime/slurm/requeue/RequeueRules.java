@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 
 /**
  * Decides the next step of a handover. Does no I/O. Each step can be repeated, because Slurm may carry out a command

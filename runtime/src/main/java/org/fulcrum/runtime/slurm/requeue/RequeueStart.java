@@ -12,6 +12,8 @@ import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
 
 /** The first steps of a {@link Requeue}, while the job still has its allocation. */
 record RequeueStart(RequeueState state, AllocationSteps allocation) {

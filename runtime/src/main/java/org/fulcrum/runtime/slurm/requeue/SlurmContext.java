@@ -13,6 +13,7 @@ import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.LocalSlurm;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.slurm.requeue.ticket.TotalTime;
 import org.fulcrum.runtime.work.NodeClock;
 
 /** The parts of the node that all steps of Slurm jobs use. Thread-safe. */

@@ -12,6 +12,8 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

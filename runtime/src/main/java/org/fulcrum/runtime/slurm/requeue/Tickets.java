@@ -8,6 +8,10 @@ import java.util.Set;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.KeptRooms;
+import org.fulcrum.runtime.slurm.requeue.ticket.SideFiles;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
 import org.fulcrum.runtime.work.NodeClock;
 
 /** Changes jobs in Slurm as their tickets demand. Any node may repeat each change. Thread-safe. */

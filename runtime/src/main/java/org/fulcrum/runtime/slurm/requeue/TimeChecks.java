@@ -12,6 +12,8 @@ import org.fulcrum.runtime.lifecycle.StepResult;
 import org.fulcrum.runtime.lifecycle.ports.Evictions;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+import org.fulcrum.runtime.slurm.requeue.ticket.TotalTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,6 +10,8 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -18,8 +18,8 @@ import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.model.ModelCommands;
-import org.fulcrum.runtime.slurm.requeue.KeptRooms;
 import org.fulcrum.runtime.slurm.requeue.RequeueRecord;
+import org.fulcrum.runtime.slurm.requeue.ticket.KeptRooms;
 
 /** A node's hardware, disk and processes: all that outlives its daemon. */
 final class VirtualMachine implements RebootUnderTest.Host {

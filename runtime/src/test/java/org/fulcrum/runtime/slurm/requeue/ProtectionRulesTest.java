@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.allocation.SlurmOutput;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

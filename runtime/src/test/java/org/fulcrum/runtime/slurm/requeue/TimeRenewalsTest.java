@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,17 +8,17 @@ import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
 /** Computes the settings of {@code scontrol update} for each change of a {@link Ticket}. Does no I/O. */
-final class TicketSettings {
+public final class TicketSettings {
     private TicketSettings() {}
 
-    static String comment(SlurmJob job, Ticket ticket) {
+    public static String comment(SlurmJob job, Ticket ticket) {
         return "AdminComment=" + ticket.addTo(job.adminComment());
     }
 
     /**
      * Returns the limit for a job that waits. Slurm counts whole minutes here, so {@link #settled} sets the exact end.
      */
-    static List<String> limit(SlurmJob job, long leftSeconds) {
+    public static List<String> limit(SlurmJob job, long leftSeconds) {
         long minutes = Math.ceilDiv(leftSeconds, 60);
         if (minutes == 0) {
             return List.of();
@@ -33,7 +33,7 @@ final class TicketSettings {
      * Returns the settings that give each part of a job that waits a node like its last one. They stay for the job's
      * life.
      */
-    static List<String> shares(Ticket ticket) {
+    public static List<String> shares(Ticket ticket) {
         Ticket.Terms terms = ticket.terms();
         return terms.nodes() == 0
                 ? List.of()
@@ -41,7 +41,7 @@ final class TicketSettings {
     }
 
     /** Returns the settings that let a stored job start anywhere. Slurm takes no priority for a job that is held. */
-    static List<String> queued(SlurmJob job, Ticket ticket) {
+    public static List<String> queued(SlurmJob job, Ticket ticket) {
         List<String> settings = new ArrayList<>(waiting(job, ticket.with(Ticket.State.QUEUED)));
         if (ticket.goesFirst() && !job.isHeld()) {
             settings.add("Priority=" + Placeholder.TOP_PRIORITY);
@@ -50,7 +50,7 @@ final class TicketSettings {
     }
 
     /** Returns the settings of a stored job that waits, for the queue or for a person. */
-    static List<String> waiting(SlurmJob job, Ticket ticket) {
+    public static List<String> waiting(SlurmJob job, Ticket ticket) {
         // A repeated step has the ticket from before its first run, and a person may have changed the limit since.
         Ticket current = Ticket.of(job)
                 .filter(stored ->
@@ -75,7 +75,7 @@ final class TicketSettings {
      *
      * @param endMillis the end of the job's time; 0 if it has no limit
      */
-    static List<String> settled(SlurmJob job, Ticket ticket, long endMillis, long nowMillis) {
+    public static List<String> settled(SlurmJob job, Ticket ticket, long endMillis, long nowMillis) {
         Ticket.Terms terms = ticket.terms();
         // Further parts resume after this, so they still need FORCE.
         Set<Ticket.Flag> flags = ticket.flags().stream()
@@ -117,7 +117,7 @@ final class TicketSettings {
     }
 
     /** Returns the settings that move the end of a running job by whole minutes. */
-    static List<String> extended(SlurmJob job, long minutes, long nowMillis) {
+    public static List<String> extended(SlurmJob job, long minutes, long nowMillis) {
         List<String> settings = new ArrayList<>(
                 List.of("EndTime=now+" + Math.max(2, job.times().endSeconds() + 60 * minutes - nowMillis / 1000)));
         Ticket.of(job)
@@ -131,7 +131,7 @@ final class TicketSettings {
      * Returns the settings of a job whose script starts again, after a requeue that was not Fulcrum's. Returns none
      * unless the controller has counted that requeue.
      */
-    static List<String> restarted(SlurmJob job, Ticket closed) {
+    public static List<String> restarted(SlurmJob job, Ticket closed) {
         if (job.restarts() <= closed.restarts()) {
             return List.of();
         }

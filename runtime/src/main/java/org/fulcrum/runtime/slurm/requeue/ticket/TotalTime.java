@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -11,16 +11,16 @@ import org.fulcrum.runtime.input.Durations;
  * @param time zero if the job gets only its time limit
  * @param warning why the job gets less than its user has asked for
  */
-record TotalTime(Duration time, Optional<String> warning) {
-    static final String VARIABLE = "FULCRUM_TOTAL_TIME";
+public record TotalTime(Duration time, Optional<String> warning) {
+    public static final String VARIABLE = "FULCRUM_TOTAL_TIME";
 
     private static final long MIN_MARGIN_SECONDS = 20;
 
-    /** The assumed speed of the checkpoint directory. {@link TimeRenewals} extends Slurm's limit if it is slower. */
+    /** The assumed speed of the checkpoint directory. {@code TimeRenewals} extends Slurm's limit if it is slower. */
     private static final long BYTES_PER_SECOND = 200_000_000;
 
     /** Reads the variable of a job. {@code max} is zero if the site does not allow a total time. */
-    static TotalTime of(String text, Duration max, boolean canStore) {
+    public static TotalTime of(String text, Duration max, boolean canStore) {
         if (text.isEmpty()) {
             return new TotalTime(Duration.ZERO, Optional.empty());
         }
@@ -42,13 +42,13 @@ record TotalTime(Duration time, Optional<String> warning) {
     }
 
     /** Returns the time that the job gets in addition to what is left. It then has at most one whole limit. */
-    long moreSeconds(Ticket ticket) {
+    public long moreSeconds(Ticket ticket) {
         long limit = 60 * ticket.terms().limitMinutes();
         return Math.max(0, Math.min(limit - ticket.leftSeconds(), time.toSeconds() - limit - ticket.grantedSeconds()));
     }
 
     /** Returns how long before the end of its time a job must begin to hibernate. */
-    static long marginSeconds(long limitMinutes, long bytes) {
+    public static long marginSeconds(long limitMinutes, long bytes) {
         return Math.min(30 * limitMinutes, MIN_MARGIN_SECONDS + bytes / BYTES_PER_SECOND);
     }
 }

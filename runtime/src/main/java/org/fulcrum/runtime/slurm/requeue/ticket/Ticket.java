@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.util.HashMap;
 import java.util.Locale;
@@ -41,7 +41,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * @param grantedSeconds the time that {@link TotalTime} has granted beyond the first limit
  * @param keptSeconds the time, since 1970, until which the stored job waits for its {@link KeptRooms kept room}
  */
-record Ticket(
+public record Ticket(
         String job,
         State state,
         int restarts,
@@ -52,7 +52,7 @@ record Ticket(
         long grantedSeconds,
         long keptSeconds) {
 
-    Ticket(
+    public Ticket(
             String job,
             State state,
             int restarts,
@@ -65,7 +65,7 @@ record Ticket(
     }
 
     /** Where the job is. */
-    enum State {
+    public enum State {
         /** The job's processes are on its old node, which will move them. */
         MOVING,
         /** The job is being stored, or is stored. Slurm does not have the job's remaining time and priority yet. */
@@ -81,7 +81,7 @@ record Ticket(
     }
 
     /** The options of a job that waits. */
-    enum Flag {
+    public enum Flag {
         /** The job gets the next room, before the queue. */
         FIRST,
         /** The job resumes even if its files have changed. */
@@ -105,7 +105,7 @@ record Ticket(
      * @param share the processors that each of these nodes must give the job
      * @param setMinutes the limit that Fulcrum has last given the job in Slurm; 0 if that is unknown
      */
-    record Terms(
+    public record Terms(
             long limitMinutes,
             long minMinutes,
             int nice,
@@ -113,7 +113,7 @@ record Ticket(
             int nodes,
             int share,
             long setMinutes) {
-        Terms(long limitMinutes, long minMinutes, int nice, boolean isRequeueable) {
+        public Terms(long limitMinutes, long minMinutes, int nice, boolean isRequeueable) {
             this(limitMinutes, minMinutes, nice, isRequeueable, 0, 0, 0);
         }
 
@@ -134,7 +134,7 @@ record Ticket(
             Pattern.compile(" ?fulcrum:job=(j-[a-z0-9]{1,32})((?:,[a-z]+=[a-z0-9-]{1,18})*)");
 
     /** Returns the ticket of a job that begins to leave its allocation. */
-    static Ticket issue(SlurmJob slurmJob, String job, State state, Set<Flag> flags, long nowMillis) {
+    public static Ticket issue(SlurmJob slurmJob, String job, State state, Set<Flag> flags, long nowMillis) {
         // The time that an allocation was granted also counts for another job that its user starts in it.
         Optional<Ticket> earlier = of(slurmJob)
                 .filter(ticket -> ticket.job.equals(job) || ticket.restarts == slurmJob.restarts())
@@ -171,7 +171,7 @@ record Ticket(
     }
 
     /** Returns the ticket of a job whose protection begins. */
-    static Ticket ofProtected(SlurmJob slurmJob, String job) {
+    public static Ticket ofProtected(SlurmJob slurmJob, String job) {
         return new Ticket(job, State.PROTECTED, slurmJob.restarts(), new Terms(0, 0, 0, true), Set.of(), 0, 0, 0);
     }
 
@@ -179,25 +179,25 @@ record Ticket(
      * Returns the open ticket of a protected job that Slurm has requeued. The job keeps the time limit that Slurm gives
      * it.
      */
-    Ticket reopened(SlurmJob slurmJob) {
+    public Ticket reopened(SlurmJob slurmJob) {
         return issue(slurmJob, job, State.STORED, Set.of(Flag.RESTART), 0)
                 .withRestarts(restarts)
                 .withTime(0, 0);
     }
 
     /** Returns the value for {@link #leftSeconds}. {@code endMillis} is 0 for a job without a limit. */
-    static long secondsUntil(long endMillis, long nowMillis) {
+    public static long secondsUntil(long endMillis, long nowMillis) {
         return endMillis == 0 ? 0 : Math.max(1, (endMillis - nowMillis) / 1000);
     }
 
-    static Optional<Ticket> of(SlurmJob slurmJob) {
+    public static Optional<Ticket> of(SlurmJob slurmJob) {
         return in(slurmJob.adminComment());
     }
 
     /**
      * Skips unknown keys. An unknown state counts as {@link State#MOVING}, in which other nodes leave the job alone.
      */
-    static Optional<Ticket> in(String comment) {
+    public static Optional<Ticket> in(String comment) {
         Matcher word = WORD.matcher(comment);
         if (!word.find()) {
             return Optional.empty();
@@ -242,12 +242,12 @@ record Ticket(
     }
 
     /** Returns a comment without its ticket. Other words stay. */
-    static String without(String comment) {
+    public static String without(String comment) {
         return WORD.matcher(comment).replaceAll("").strip();
     }
 
     /** Returns a comment with this ticket. Other words stay. */
-    String addTo(String comment) {
+    public String addTo(String comment) {
         StringBuilder word = new StringBuilder("fulcrum:job=" + job + ",state=" + nameOf(state));
         ObjLongConsumer<String> add = (key, value) -> word.append(value == 0 ? "" : "," + key + "=" + value);
         add.accept("restarts", restarts);
@@ -267,33 +267,33 @@ record Ticket(
     }
 
     /** Returns whether the job is between two allocations. */
-    boolean isOpen() {
+    public boolean isOpen() {
         return state != State.RUNNING && state != State.PROTECTED;
     }
 
     /** Returns whether Slurm has requeued a protected job since this ticket was closed. */
-    boolean isOutdated(SlurmJob slurmJob) {
+    public boolean isOutdated(SlurmJob slurmJob) {
         return state == State.PROTECTED && slurmJob.restarts() > restarts;
     }
 
-    boolean isProtected() {
+    public boolean isProtected() {
         return state == State.PROTECTED || flags.contains(Flag.PROTECTED);
     }
 
     /** Returns whether a stored job with this ticket has died, and would restart without the order of a person. */
-    boolean isOfRestart() {
+    public boolean isOfRestart() {
         return state == State.PROTECTED || flags.contains(Flag.RESTART);
     }
 
-    boolean goesFirst() {
+    public boolean goesFirst() {
         return flags.contains(Flag.FIRST);
     }
 
-    Ticket with(State next) {
+    public Ticket with(State next) {
         return new Ticket(job, next, restarts, terms, flags, leftSeconds, moreSeconds, grantedSeconds, keptSeconds);
     }
 
-    Ticket with(Flag flag) {
+    public Ticket with(Flag flag) {
         return new Ticket(
                 job,
                 state,
@@ -306,7 +306,7 @@ record Ticket(
                 keptSeconds);
     }
 
-    Ticket without(Flag flag) {
+    public Ticket without(Flag flag) {
         return new Ticket(
                 job,
                 state,
@@ -319,15 +319,15 @@ record Ticket(
                 keptSeconds);
     }
 
-    Ticket keptUntil(long seconds) {
+    public Ticket keptUntil(long seconds) {
         return new Ticket(job, state, restarts, terms, flags, leftSeconds, moreSeconds, grantedSeconds, seconds);
     }
 
-    Ticket withRestarts(int count) {
+    public Ticket withRestarts(int count) {
         return new Ticket(job, state, count, terms, flags, leftSeconds, moreSeconds, grantedSeconds, keptSeconds);
     }
 
-    Ticket withTimesOf(Ticket other) {
+    public Ticket withTimesOf(Ticket other) {
         return new Ticket(
                 job,
                 state,
@@ -340,12 +340,12 @@ record Ticket(
                 keptSeconds);
     }
 
-    Ticket withTime(long left, long more) {
+    public Ticket withTime(long left, long more) {
         return new Ticket(job, state, restarts, terms, flags, left, more, grantedSeconds, keptSeconds);
     }
 
     /** Returns this ticket with another {@link Terms#setMinutes}. */
-    Ticket withSetLimit(long minutes) {
+    public Ticket withSetLimit(long minutes) {
         return new Ticket(
                 job,
                 state,
@@ -362,7 +362,7 @@ record Ticket(
      * Returns this ticket with the limit that a person has given the job since Fulcrum's last change. The time used so
      * far still counts against the total time.
      */
-    Ticket following(SlurmJob slurmJob) {
+    public Ticket following(SlurmJob slurmJob) {
         long limit = slurmJob.times().limitMinutes();
         long change = limit - terms.setMinutes;
         long rounding = isOpen() || limit == 0 ? 0 : 1; // Slurm has derived the limit of a running job from its end
@@ -383,7 +383,7 @@ record Ticket(
     }
 
     /** Returns this ticket for a job that resumes from storage, and so gets its additional time. */
-    Ticket resumed() {
+    public Ticket resumed() {
         return new Ticket(
                 job,
                 state,

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.util.Optional;
 import org.fulcrum.runtime.slurm.SlurmJob;

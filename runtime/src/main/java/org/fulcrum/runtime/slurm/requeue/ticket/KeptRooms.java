@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.io.IOException;
 import java.util.List;
@@ -19,19 +19,19 @@ public record KeptRooms(SlurmController slurm) {
     private static final int EXTRA_MINUTES = 3;
 
     /** Returns whether a job waits or runs in its kept room. */
-    static boolean has(SlurmJob job) {
+    public static boolean has(SlurmJob job) {
         return job.reservation().startsWith(PREFIX);
     }
 
     /** Returns whether a job still waits for its room, although the time for that has passed. */
-    static boolean hasExpired(SlurmJob job, long nowMillis) {
+    public static boolean hasExpired(SlurmJob job, long nowMillis) {
         return has(job)
                 && job.isPending()
                 && Ticket.of(job).map(Ticket::keptSeconds).orElse(0L) * 1000 < nowMillis;
     }
 
     /** Reserves the nodes and the licences of a job that still has its allocation. */
-    void create(SlurmJob job, Ticket ticket, long nowMillis) throws IOException {
+    public void create(SlurmJob job, Ticket ticket, long nowMillis) throws IOException {
         long seconds = Math.max(0, ticket.keptSeconds() - nowMillis / 1000) + ticket.leftSeconds();
         slurm.removeReservation(PREFIX + ticket.job());
         slurm.reserve(new SlurmController.Reservation(
@@ -46,7 +46,7 @@ public record KeptRooms(SlurmController slurm) {
     }
 
     /** Puts a job that waits into its room. Returns false if the room is gone. */
-    boolean enter(SlurmJob job, String jobId) throws IOException {
+    public boolean enter(SlurmJob job, String jobId) throws IOException {
         try {
             slurm.change(job.id(), now -> now.isPending() ? List.of("ReservationName=" + PREFIX + jobId) : List.of());
             return true;
@@ -59,7 +59,7 @@ public record KeptRooms(SlurmController slurm) {
     }
 
     /** Takes a job out of its room, and removes the room. */
-    void remove(SlurmJob job, String jobId) throws IOException {
+    public void remove(SlurmJob job, String jobId) throws IOException {
         slurm.change(job.id(), now -> has(now) && !now.isOver() ? List.of("ReservationName=") : List.of());
         slurm.removeReservation(PREFIX + jobId);
     }

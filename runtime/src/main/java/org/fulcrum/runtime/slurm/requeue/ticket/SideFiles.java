@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.io.IOException;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
  * Saves the output of a job that Slurm would truncate at its next start. No plugin can change a job's open mode, so
  * Slurm gets other files to open, beside the job's own. The proxy knows their suffix (native-btl/slurm/output.c).
  */
-final class SideFiles {
+public final class SideFiles {
     private static final String SUFFIX = ".requeued";
 
     /** From this release on, scontrol can change the standard error of a job. */
@@ -21,14 +21,14 @@ final class SideFiles {
     private SideFiles() {}
 
     /** Returns why the output of a job cannot be saved. */
-    static Optional<String> obstacle(SlurmAllocation proxy, SlurmSettings settings) {
+    public static Optional<String> obstacle(SlurmAllocation proxy, SlurmSettings settings) {
         return Optional.of(
                         "would lose its output in a requeue, because it has --error, and Slurm is older than 23.02; submit it with --open-mode=append")
                 .filter(_ -> settings.release() < RELEASE_WITH_STDERR && proxy.hasSeparateErrors());
     }
 
     /** Must precede the release of a job that waits. Throws if Slurm would still truncate one of the job's files. */
-    static void redirect(SlurmController slurm, SlurmJob job, Ticket ticket) throws IOException {
+    public static void redirect(SlurmController slurm, SlurmJob job, Ticket ticket) throws IOException {
         if (!ticket.flags().contains(Ticket.Flag.TRUNCATES)) {
             return;
         }

@@ -1,4 +1,4 @@
-package org.fulcrum.bench;
+package org.fulcrum.lab;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,12 +11,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.fulcrum.lab.Lab;
-import org.fulcrum.lab.Waits;
 
 /** Reboots the four nodes of a Slurm lab, one at a time, and measures the time in which its jobs do not work. */
-final class RebootLab implements AutoCloseable {
-    static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
+public final class RebootLab implements AutoCloseable {
+    public static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(20);
 
@@ -38,14 +36,14 @@ final class RebootLab implements AutoCloseable {
             """;
 
     /** The result of one reboot. The idle time does not include the time in which the nodes are down. */
-    record Reboot(double seconds, double idleCoreSeconds, double longestPauseSeconds) {}
+    public record Reboot(double seconds, double idleCoreSeconds, double longestPauseSeconds) {}
 
     private final Lab lab;
     private final Path directory;
     private final int downSeconds;
     private final int cores;
 
-    RebootLab(String name, int nodes, int downSeconds) throws IOException {
+    public RebootLab(String name, int nodes, int downSeconds) throws IOException {
         this.downSeconds = downSeconds;
         lab = Lab.upWithArguments(name, "--slurm", "--nodes", Integer.toString(nodes));
         try {
@@ -59,11 +57,11 @@ final class RebootLab implements AutoCloseable {
         }
     }
 
-    int coresPerNode() {
+    public int coresPerNode() {
         return cores;
     }
 
-    String run(String script) {
+    public String run(String script) {
         return lab.exec("n1", TIMEOUT, "bash", "-ec", "cd " + directory + "; " + script)
                 .requireSuccess()
                 .strip();
@@ -84,18 +82,18 @@ final class RebootLab implements AutoCloseable {
     }
 
     /** Adds a queue of jobs, and waits until all cores work. */
-    void addQueue(int jobSeconds) {
+    public void addQueue(int jobSeconds) {
         int all = cores * NODES.size();
         run("sbatch -Q --array 1-" + 20 * all + " job " + jobSeconds
                 + "; until [ $(find . -name '*.ticks' -size +0 | wc -l) -ge " + all + " ]; do sleep 0.2; done");
     }
 
-    void clear() {
+    public void clear() {
         run(
                 "squeue -h -o %F | sort -u | xargs -r scancel -Q; while squeue -h | grep -q .; do sleep 0.2; done; rm -f *.ticks");
     }
 
-    Reboot reboot(boolean usesFulcrum) throws IOException {
+    public Reboot reboot(boolean usesFulcrum) throws IOException {
         double start = System.currentTimeMillis() / 1e3;
         if (usesFulcrum) {
             rebootWithFulcrum();

@@ -1,7 +1,6 @@
-package org.fulcrum.runtime.job.move;
+package org.fulcrum.runtime.job.network;
 
 import org.fulcrum.runtime.job.JobRefused;
-import org.fulcrum.runtime.job.network.PartNetwork;
 
 /** Keeps the parts on this node in touch with the other parts of their jobs. Thread-safe. */
 public interface PartPeers {
