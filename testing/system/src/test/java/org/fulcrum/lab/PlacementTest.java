@@ -3,6 +3,7 @@ package org.fulcrum.lab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
@@ -143,6 +144,8 @@ class PlacementTest {
     void fullAutomationMovesProgramsAwayFromACrowdedNode() {
         startPrograms(3, "");
         until("three programs run at home", () -> programsPerNode().equals(Map.of("n1", 3)));
+        // The demand is an average. Until it has risen, a move has the cause "goes to a faster node".
+        until("n1 reports that it is crowded", this::isHomeCrowded);
         setAutomation("full");
         until(
                 "a program has left n1 because n1 is crowded",
@@ -152,6 +155,14 @@ class PlacementTest {
                         .toString()
                         .contains("leaves a crowded node: pace "));
         until("n1 lists the program on its new node", () -> programsPerNode().size() > 1);
+    }
+
+    private boolean isHomeCrowded() {
+        return home.snapshot().getAsJsonArray("nodes").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .filter(node -> node.get("name").getAsString().equals("n1"))
+                .anyMatch(node -> node.get("demand").getAsDouble()
+                        > 1.5 * node.get("cpuCount").getAsInt());
     }
 
     /**
