@@ -23,6 +23,7 @@ import org.fulcrum.runtime.member.config.Diagnosis;
 import org.fulcrum.runtime.member.config.Diagnosis.Level;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.requeue.ticket.JobDependence;
 import org.fulcrum.runtime.slurm.setup.FileChange;
 import org.fulcrum.runtime.slurm.setup.FileTransaction;
 import org.fulcrum.runtime.slurm.setup.SlurmSetup;
@@ -63,6 +64,16 @@ abstract class SlurmChangeVerb implements Callable<Integer> {
 
     final void report(Diagnosis result) {
         results.add(result);
+    }
+
+    /** Returns whether Slurm may start a job again whose output must stay. True if the controller does not answer. */
+    static boolean mayHaveStoredJobs() {
+        try {
+            return SlurmController.INSTALLED.jobs().stream()
+                    .anyMatch(job -> JobDependence.of(job).isPresent());
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     private boolean has(Level level) {

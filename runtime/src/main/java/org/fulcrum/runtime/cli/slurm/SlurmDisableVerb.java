@@ -36,14 +36,10 @@ final class SlurmDisableVerb extends SlurmChangeVerb {
     /** Each script costs one request to the controller. */
     private static final int MAX_READ_SCRIPTS = 1_000;
 
-    /** Stays true if the controller does not answer. */
-    private boolean mayHaveStoredJobs = true;
-
     @Override
     void check(SlurmSettings settings) throws IOException {
         SlurmLeftovers leftovers = new SlurmLeftovers(SlurmController.INSTALLED);
         List<SlurmJob> jobs = SlurmController.INSTALLED.jobs();
-        mayHaveStoredJobs = jobs.stream().anyMatch(job -> JobDependence.of(job).isPresent());
         for (JobDependence kind : JobDependence.values()) {
             List<String> ids = jobs.stream()
                     .filter(job -> JobDependence.of(job).equals(Optional.of(kind)))
@@ -151,7 +147,7 @@ final class SlurmDisableVerb extends SlurmChangeVerb {
 
     @Override
     List<FileChange> plan(SlurmSetup setup) throws IOException {
-        return setup.disable(mayHaveStoredJobs);
+        return setup.disable(mayHaveStoredJobs());
     }
 
     @Override

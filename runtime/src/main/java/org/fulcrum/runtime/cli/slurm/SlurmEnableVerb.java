@@ -83,7 +83,7 @@ final class SlurmEnableVerb extends SlurmChangeVerb {
 
     @Override
     List<FileChange> plan(SlurmSetup setup) throws IOException {
-        return setup.enable(Optional.ofNullable(partition));
+        return setup.enable(Optional.ofNullable(partition), partition != null && mayHaveStoredJobs());
     }
 
     @Override

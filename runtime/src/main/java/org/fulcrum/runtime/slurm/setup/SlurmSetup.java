@@ -52,8 +52,12 @@ public final class SlurmSetup {
         luaScript = slurmConf.resolveSibling("job_submit.lua");
     }
 
-    /** Returns the changes that give batch jobs the proxy: all jobs, or those of one partition. */
-    public List<FileChange> enable(Optional<String> partition) throws IOException {
+    /**
+     * Returns the changes that give batch jobs the proxy: all jobs, or those of one partition.
+     *
+     * @param mayHaveStoredJobs whether Slurm may start a job again whose output must stay
+     */
+    public List<FileChange> enable(Optional<String> partition, boolean mayHaveStoredJobs) throws IOException {
         String plugin = FileDrafts.read(pluginFile)
                 .filter(text -> text.contains("fulcrum_add_proxy"))
                 .orElseThrow(() -> new IOException(
@@ -62,6 +66,7 @@ public final class SlurmSetup {
             throw new IOException(
                     pluginFile + " is too old for --partition, and would change the jobs of all partitions");
         }
+        boolean hasAppended = appends();
         removeSetup(partition.isPresent());
         Optional<String> siteScript = drafts.text(luaScript);
         if (siteScript.filter(LUA_USE.asPredicate()).isPresent()) {
@@ -79,6 +84,9 @@ public final class SlurmSetup {
         Path copy = luaScript.resolveSibling(COPY);
         drafts.put(copy, Optional.of(plugin));
         drafts.put(luaScript, Optional.of(LuaHook.add(siteScript.orElse(""), LuaHook.block(copy, plugin, partition))));
+        if (partition.isPresent() && hasAppended && !appends() && mayHaveStoredJobs) {
+            keepAppendMode();
+        }
         setAppendMode(partition.isPresent());
         scripts.addLines(
                 PROGRAM.matcher(plugin)
@@ -109,6 +117,14 @@ public final class SlurmSetup {
         }
     }
 
+    private void keepAppendMode() throws IOException {
+        conf.set(APPEND, "1");
+        results.accept(Level.WARNING.of(
+                "output",
+                APPEND + " stays on, because Slurm would truncate the output of stored and protected jobs",
+                "run this command again when these jobs have ended"));
+    }
+
     private boolean appends() throws IOException {
         return conf.last(APPEND)
                 .filter(setting -> new SlurmSettings(Map.of(APPEND, setting.value())).appendsOutput())
@@ -130,11 +146,7 @@ public final class SlurmSetup {
                     "remove them before you remove the package"));
         }
         if (hasAppended && !appends() && mayHaveStoredJobs) {
-            conf.set(APPEND, "1");
-            results.accept(Level.WARNING.of(
-                    "output",
-                    APPEND + " stays on, because Slurm would truncate the output of stored and protected jobs",
-                    "run this command again when these jobs have ended"));
+            keepAppendMode();
         } else if (appends() && wasManual) {
             results.accept(Level.NOTE.of(
                     "output",

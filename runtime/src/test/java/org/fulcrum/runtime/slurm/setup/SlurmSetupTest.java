@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.slurm.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -139,13 +140,13 @@ class SlurmSetupTest {
         write("slurm.conf", conf.replace('~', '\n'));
         write("parts/big.conf", "JobSubmitPlugins=included\n");
         Map<Path, String> original = files();
-        patch(setup().enable(ALL));
+        patch(setup().enable(ALL, false));
         assertEquals(List.of(plugins, "1"), List.of(setting("JobSubmitPlugins"), setting("JobFileAppend")));
-        assertEquals(List.of(), setup().enable(ALL));
+        assertEquals(List.of(), setup().enable(ALL, false));
         Map<Path, String> patched = files();
         apply(setup().disable(false));
         assertEquals(original, files());
-        apply(setup().enable(ALL));
+        apply(setup().enable(ALL, false));
         assertEquals(patched, files());
         patch(setup().disable(true));
         assertEquals(List.of("1", List.of()), List.of(setting("JobFileAppend"), setup().disable(true)));
@@ -159,7 +160,7 @@ class SlurmSetupTest {
         write("slurm.conf", "JobSubmitPlugins=job_submit/lua\n");
         write("job_submit.lua", SITE_LUA + end);
         Map<Path, String> original = files();
-        apply(setup().enable(PILOT));
+        apply(setup().enable(PILOT, false));
         String hooked = text("job_submit.lua");
         assertTrue(
                 hooked.startsWith(SITE_LUA) && hooked.contains("\n-- BEGIN") && hooked.contains("{\"pilot\"}"), hooked);
@@ -170,13 +171,23 @@ class SlurmSetupTest {
     }
 
     @Test
+    void changeToAPilotKeepsTheAppendModeWhileJobsAreStored() throws IOException {
+        write("slurm.conf", "ClusterName=big\n");
+        apply(setup().enable(ALL, false));
+        apply(setup().enable(PILOT, true));
+        assertEquals("1", setting("JobFileAppend"));
+        apply(setup().enable(PILOT, false));
+        assertFalse(text("slurm.conf").contains("JobFileAppend"));
+    }
+
+    @Test
     void scriptsWorkWithoutTheProgramAndWithABrokenOne() throws IOException {
         write("slurm.conf", "Prolog=prolog\nEpilog=epilog.d/*\n");
         String prolog = write("prolog", "#!/bin/sh\necho site\n").toString();
         String epilog =
                 write("epilog.d/clean", "#!/usr/bin/env bash\necho rm\n").toString();
         write("epilog.d/other", "#!/usr/bin/python3\n");
-        apply(setup().enable(PILOT));
+        apply(setup().enable(PILOT, false));
         assertEquals(1, warnings().size());
         assertEquals("#!/usr/bin/python3\n", text("epilog.d/other"));
         assertEquals(List.of("site 0", "rm 0"), runBoth("pilot", prolog, epilog));
@@ -200,7 +211,7 @@ class SlurmSetupTest {
         String script = write("both", "#!/bin/sh\necho site\n").toString();
         Files.writeString(program, "#!/bin/sh\necho fulcrum $1\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        apply(setup().enable(ALL));
+        apply(setup().enable(ALL, false));
         assertEquals("fulcrum site 0", run("env", "SLURM_SCRIPT_CONTEXT=prolog_slurmd", "sh", script));
         assertEquals("fulcrum leaving 0", run("env", "SLURM_SCRIPT_CONTEXT=epilog_slurmd", "sh", script));
     }
@@ -211,7 +222,7 @@ class SlurmSetupTest {
         Files.createSymbolicLink(etc.resolve("slurm.conf"), real);
         Path epilog = Files.setPosixFilePermissions(
                 write("epilog", "#!/bin/sh\n"), PosixFilePermissions.fromString("rwxr-x---"));
-        apply(setup().enable(ALL));
+        apply(setup().enable(ALL, false));
         assertTrue(text("real.conf").contains("lua") && text("epilog").contains("leaving"));
         assertTrue(Files.isSymbolicLink(etc.resolve("slurm.conf")));
         assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(epilog)));
@@ -220,7 +231,7 @@ class SlurmSetupTest {
     @Test
     void fileThatHasChangedMeanwhileStopsAllChanges() throws IOException {
         write("slurm.conf", "ClusterName=a\n");
-        List<FileChange> changes = setup().enable(ALL);
+        List<FileChange> changes = setup().enable(ALL, false);
         write("slurm.conf", "ClusterName=b\n");
         Map<Path, String> original = files();
         assertThrows(IOException.class, () -> apply(changes));
@@ -230,7 +241,7 @@ class SlurmSetupTest {
     @Test
     void rulesThatTheSiteAddsLaterStayActive() throws IOException {
         write("slurm.conf", "JobSubmitPlugins=x\n");
-        apply(setup().enable(ALL));
+        apply(setup().enable(ALL, false));
         write("job_submit.lua", SITE_LUA + text("job_submit.lua"));
         apply(setup().disable(false));
         assertEquals(
@@ -248,7 +259,7 @@ class SlurmSetupTest {
         write("epilog", "#!/bin/sh\n/usr/bin/fulcrum-slurm leaving && exit 0\nrm x\n");
         Files.copy(root.resolve("plugin.lua"), etc.resolve("job_submit.lua"));
         if (enablesFirst) {
-            apply(setup().enable(ALL));
+            apply(setup().enable(ALL, false));
             assertEquals(List.of("none", "lua"), List.of(setting("Prolog"), setting("JobSubmitPlugins")));
         }
         apply(setup().disable(false));
@@ -277,7 +288,7 @@ class SlurmSetupTest {
         write("job_submit.lua", load + SITE_LUA.replace("return slurm.ERROR", "fulcrum_add_proxy(job_desc)"));
         assertEquals(List.of(), setup().disable(false));
         assertEquals(2, warnings().size());
-        assertThrows(IOException.class, () -> setup().enable(ALL));
+        assertThrows(IOException.class, () -> setup().enable(ALL, false));
     }
 
     @ParameterizedTest
@@ -290,8 +301,8 @@ class SlurmSetupTest {
     void unsafeChangesAreRefused(String conf, String cause) throws IOException {
         write("slurm.conf", conf.replace('~', '\n'));
         write("job_submit.lua", SITE_LUA);
-        String message = String.valueOf(
-                assertThrows(IOException.class, () -> setup().enable(ALL)).getMessage());
+        String message = String.valueOf(assertThrows(IOException.class, () -> setup().enable(ALL, false))
+                .getMessage());
         assertTrue(message.contains(cause), message);
     }
 }
