@@ -9,6 +9,7 @@ import java.util.SequencedSet;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /** Collects the blockers and warnings about a job. Each cause appears once, with the first process that has it. */
@@ -22,12 +23,18 @@ public final class JobFindings {
         add(kind.blocker(text), pid);
     }
 
+    /** Adds a blocker that the survey groups with others of its kind. */
+    public void block(ObstacleKind kind, int pid, String text) {
+        add(kind.blocker(text), pid);
+    }
+
     /** Adds a warning. With the pid 0, it concerns the whole job. */
     public void warn(Obstacle kind, int pid, String text) {
         add(kind.warning(text), pid);
     }
 
-    private void add(Reason cause, int pid) {
+    /** Adds a finding. With the pid 0, it concerns the whole job. */
+    public void add(Reason cause, int pid) {
         processesByCause.computeIfAbsent(cause, _ -> new LinkedHashSet<>()).add(pid);
     }
 
@@ -50,7 +57,7 @@ public final class JobFindings {
         processesByCause.forEach((cause, pids) -> {
             String others = pids.size() > 1 ? " and " + (pids.size() - 1) + " more" : "";
             String text = (pids.getFirst() == 0 ? "" : name(pids.getFirst()) + others + ": ") + cause.text();
-            reasons.add(new Reason(cause.severity(), cause.code(), PlainText.ofBytes(text)));
+            reasons.add(cause.withText(PlainText.ofBytes(text)));
         });
         return reasons;
     }

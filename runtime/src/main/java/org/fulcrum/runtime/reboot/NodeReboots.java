@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
@@ -32,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers all requests about rolling reboots on one node. Thread-safe. */
 public final class NodeReboots implements AutoCloseable {
-    /** The answer to the copy of a leader that has a successor. */
-    static final String SUPERSEDED = "another node leads it now";
-
     private static final int MAX_PROBLEMS = 10;
 
     /**
@@ -246,7 +244,7 @@ public final class NodeReboots implements AutoCloseable {
             return "a later order has replaced it";
         }
         if (plan.isSupersededBy(latest)) {
-            return SUPERSEDED;
+            return ReasonMarks.SUPERSEDED;
         }
         followEnd();
         roles.follow();

@@ -41,7 +41,7 @@ record Probe(
         partners = Objects.requireNonNullElse(partners, List.of());
     }
 
-    /** What the leader wants to know besides the state. A node of release 0.3 ignores this. */
+    /** The questions of the leader besides the state. A node of release 0.3 ignores this. */
     enum Question {
         NONE,
         BLOCKERS_OF_MOVING,

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
 
-/** What a rolling reboot must know about the jobs of one node. Thread-safe. */
+/** The facts that a rolling reboot needs about the jobs of one node. Thread-safe. */
 public interface RebootJobs {
     /** Returns the progress of the drain. */
     Emptying emptying();

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
@@ -136,7 +137,7 @@ final class RebootLeader {
         RebootPlan latest = plan;
         for (Map.Entry<String, String> answer : requests.copy(plan, names).entrySet()) {
             latest = store.merge(
-                    answer.getValue().equals(NodeReboots.SUPERSEDED)
+                    answer.getValue().equals(ReasonMarks.SUPERSEDED)
                             ? requests.planOf(answer.getKey())
                                     .orElseThrow(() -> new IOException(answer.getKey() + " knows a later leader"))
                             : plan.stopped(answer.getValue()));

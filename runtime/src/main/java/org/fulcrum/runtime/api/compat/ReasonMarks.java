@@ -7,6 +7,12 @@ import java.util.Optional;
  * the same words, so these words must not change. A new fact needs a field instead.
  */
 public final class ReasonMarks {
+    /**
+     * The answer of a node to the leader of a reboot that has a successor. It is a text, because a leader of release
+     * 0.3 shows each answer as the reason to stop.
+     */
+    public static final String SUPERSEDED = "another node leads it now";
+
     private static final String PERSON = " on the order of ";
     private static final String JOB = "begins job ";
     private static final String JOB_END = ", which gets a new home";

@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * What Fulcrum could do with one running job.
+ * The abilities of one running job.
  *
  * @param id such as {@code slurm/12} or {@code j-abc}
  * @param user the owner; {@code uid:N} if the node runs no process of the job

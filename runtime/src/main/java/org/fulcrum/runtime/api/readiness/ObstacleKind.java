@@ -1,106 +1,102 @@
 package org.fulcrum.runtime.api.readiness;
 
-import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Reason;
 
-/**
- * The cause that the blockers of many jobs have in common, without their pids and paths.
- *
- * @param code the code of the blockers
- * @param remedy what an administrator or a user can do about it
- */
-public record ObstacleKind(String code, String title, String remedy) {
-    private static final String WAIT = "let these jobs end; a drain waits for them";
-    private static final String NETWORK = "submit with FULCRUM_NETWORK=on, or list the partition in slurm.movable";
-    private static final Pattern SUBJECT = Pattern.compile("^process \\d+ \\(.*?\\)( and \\d+ more)?: ");
-    private static final Pattern DETAIL = Pattern.compile("(?<![\\w=])/[^\\s,;)]*|\\b\\d+\\b");
+/** A frequent cause of blockers, without their pids and paths. The survey groups jobs by it. */
+public enum ObstacleKind {
+    NO_JOB_NETWORK("job-slurm", "multi-node job without a job network", Remedies.NETWORK),
+    RUNNING_SRUN("job-slurm", "running srun without a job network", Remedies.NETWORK),
+    SCRIPT_WITH_SRUN("job-slurm", "script with srun", "start the programs of a single-node job without srun"),
+    MULTI_NODE("job-slurm", "multi-node job", "use the program's own checkpoints"),
+    INTERACTIVE("job-slurm", "interactive job", "submit long work with sbatch"),
+    GENERIC_RESOURCES("job-slurm", "GPUs or other generic resources", Remedies.WAIT),
+    HETEROGENEOUS("job-slurm", "heterogeneous job", Remedies.WAIT),
+    RESERVATION("job-slurm", "job in a reservation", Remedies.WAIT),
+    SUSPENDED("job-slurm", "suspended job", "run `scontrol resume`"),
+    NO_REQUEUE("job-slurm", "job that must not be requeued", "submit with --requeue, or set JobRequeue=1"),
+    HELD("job-slurm", "held job", "run `scontrol release`"),
+    CLOSED_PARTITION("job-slurm", "closed partition", "open the partition"),
+    NO_STORAGE("job-storage", "no checkpoint directory", "set checkpoint.directory"),
+    OUTSIDE_CONNECTION(
+            "job-outsider", "TCP connection that leaves the job", "let the program close its connections between uses"),
+    OUTSIDER(
+            "job-outsider",
+            "file, socket or memory that another process uses too",
+            "start that process inside the job, or keep the file on shared storage"),
+    SQLITE(
+            "job-local-file",
+            "SQLite database in a scratch directory",
+            "keep it on shared storage, or use journal_mode=WAL"),
+    LOCAL_DISK(
+            "job-local-file",
+            "file or directory on a local disk",
+            "use shared storage, or add the disk to run.scratch"),
+    OTHER_SOCKET(
+            "job-descriptor",
+            "connected UDP socket, or a socket of another protocol",
+            "let the program close the socket between uses"),
+    DEVICE("job-descriptor", "open device", Remedies.WAIT),
+    IO_URING("job-mapping", "io_uring", "start Julia and Node.js with UV_USE_IO_URING=0"),
+    KERNEL_MAPPING("job-mapping", "mapped device, huge pages or native AIO", Remedies.WAIT),
+    SECCOMP("job-confined", "seccomp filter", "start the program without the filter"),
+    NAMESPACE(
+            "job-confined",
+            "container or namespace that cannot be rebuilt",
+            "see docs/users/what-moves.md for the containers that can migrate"),
+    STOPPED("stopped", "process that a signal has stopped", "resume it with `kill -CONT`"),
+    TRACED("traced", "process under a debugger or tracer", "end the tracing");
 
-    /** The first match counts. Other blockers are grouped by their own text. */
-    private static final List<Rule> RULES = List.of(
-            new Rule("job-slurm", "no job network", "multi-node job without a job network", NETWORK),
-            new Rule("job-slurm", "has a running srun", "running srun without a job network", NETWORK),
-            new Rule(
-                    "job-slurm",
-                    "srun, whose tasks",
-                    "script with srun",
-                    "start the programs of a single-node job without srun"),
-            new Rule("job-slurm", "it has several nodes", "multi-node job", "use the program's own checkpoints"),
-            new Rule("job-slurm", "is interactive", "interactive job", "submit long work with sbatch"),
-            new Rule("job-slurm", "generic resources", "GPUs or other generic resources", WAIT),
-            new Rule("job-slurm", "is heterogeneous", "heterogeneous job", WAIT),
-            new Rule("job-slurm", "in the reservation", "job in a reservation", WAIT),
-            new Rule("job-slurm", "is suspended", "suspended job", "run `scontrol resume`"),
-            new Rule(
-                    "job-slurm",
-                    "may not requeue",
-                    "job that must not be requeued",
-                    "submit with --requeue, or set JobRequeue=1"),
-            new Rule("job-slurm", "an administrator holds", "held job", "run `scontrol release`"),
-            new Rule("job-slurm", "partition .* is closed", "closed partition", "open the partition"),
-            new Rule(
-                    "job-outsider",
-                    "is a connection from",
-                    "TCP connection that leaves the job",
-                    "let the program close its connections between uses"),
-            new Rule(
-                    "job-outsider",
-                    "",
-                    "file, socket or memory that another process uses too",
-                    "start that process inside the job, or keep the file on shared storage"),
-            new Rule(
-                    "job-local-file",
-                    "SQLite",
-                    "SQLite database in a scratch directory",
-                    "keep it on shared storage, or use journal_mode=WAL"),
-            new Rule(
-                    "job-local-file",
-                    "only on this node",
-                    "file or directory on a local disk",
-                    "use shared storage, or add the disk to run.scratch"),
-            new Rule(
-                    "job-descriptor",
-                    "UDP",
-                    "connected UDP socket, or a socket of another protocol",
-                    "let the program close the socket between uses"),
-            new Rule("job-descriptor", "is a device", "open device", WAIT),
-            new Rule("job-mapping", "the mapping of", "mapped device, huge pages or native AIO", WAIT),
-            new Rule("job-confined", "seccomp", "seccomp filter", "start the program without the filter"),
-            new Rule(
-                    "job-confined",
-                    "namespaces",
-                    "container or namespace that cannot be rebuilt",
-                    "see docs/users/what-moves.md for the containers that can migrate"),
-            new Rule("stopped", "", "process that a signal has stopped", "resume it with `kill -CONT`"),
-            new Rule("traced", "", "process under a debugger or tracer", "end the tracing"));
-
-    private record Rule(String code, Pattern text, String title, String remedy) {
-        Rule(String code, String text, String title, String remedy) {
-            this(code, Pattern.compile(text), title, remedy);
-        }
+    private static final class Remedies {
+        static final String WAIT = "let these jobs end; a drain waits for them";
+        static final String NETWORK = "submit with FULCRUM_NETWORK=on, or list the partition in slurm.movable";
     }
 
-    /** Returns the kind of a blocker. */
-    public static ObstacleKind of(Reason blocker) {
-        // Two checks report a seccomp filter, each with its own code.
-        String code = blocker.code().equals("own-filter") ? "job-confined" : blocker.code();
-        return RULES.stream()
-                .filter(rule -> rule.code.equals(code)
-                        && rule.text.matcher(blocker.text()).find())
+    private final String code;
+    private final String title;
+    private final String remedy;
+
+    ObstacleKind(String code, String title, String remedy) {
+        this.code = code;
+        this.title = title;
+        this.remedy = remedy;
+    }
+
+    /** Returns a blocker of this kind. */
+    public Reason blocker(String text) {
+        return new Reason(Reason.Severity.BLOCKER, code, text, word());
+    }
+
+    /** Returns the kind that a blocker names, or that follows from its code. Rare blockers have none. */
+    static Optional<ObstacleKind> of(Reason blocker) {
+        return Stream.of(values())
+                .filter(kind -> kind.word().equals(blocker.kind()))
                 .findFirst()
-                .map(rule -> new ObstacleKind(rule.code, rule.title, rule.remedy))
-                .orElseGet(() -> ofText(blocker));
+                .or(() -> switch (blocker.code()) {
+                    case "job-outsider" -> Optional.of(OUTSIDER);
+                    case "own-filter" -> Optional.of(SECCOMP);
+                    case "stopped" -> Optional.of(STOPPED);
+                    case "traced" -> Optional.of(TRACED);
+                    default -> Optional.empty();
+                });
     }
 
-    /** The text of a blocker has the form "cause; remedy". */
-    private static ObstacleKind ofText(Reason blocker) {
-        String[] parts = SUBJECT.matcher(blocker.text()).replaceFirst("").split("; ", 2);
-        String cause = parts[0].replaceFirst("^Slurm job \\d+", "the job")
-                .replaceFirst("^descriptor \\d+", "a descriptor")
-                .replaceAll("\\b(socket|pipe):\\[\\d+]", "$1");
-        return new ObstacleKind(
-                blocker.code(),
-                DETAIL.matcher(cause).replaceAll("…"),
-                parts.length > 1 ? parts[1] : "see " + blocker.code() + " in docs/reference/reasons.md");
+    private String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    String code() {
+        return code;
+    }
+
+    String title() {
+        return title;
+    }
+
+    /** Returns what an administrator or a user can do about the obstacle. */
+    String remedy() {
+        return remedy;
     }
 }

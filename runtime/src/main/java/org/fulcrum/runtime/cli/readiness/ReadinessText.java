@@ -68,8 +68,7 @@ final class ReadinessText {
     }
 
     private static Stream<String> causes(Prospect prospect) {
-        return Stream.concat(prospect.blockers().stream().map(Reason::text), prospect.notes().stream())
-                .map(text -> text.split("; ", 2)[0]);
+        return Stream.concat(prospect.blockers().stream().map(Reason::text), prospect.notes().stream());
     }
 
     private void addObstacles() {
@@ -83,8 +82,8 @@ final class ReadinessText {
                     Long.toString(obstacle.cores()),
                             Integer.toString(obstacle.jobs().size()),
                     obstacle.prevents().stream().map(Ability::word).collect(Collectors.joining(", ")),
-                            obstacle.kind().title());
-            table.row("", "", "", "  remedy: " + obstacle.kind().remedy());
+                            obstacle.title());
+            table.row("", "", "", "  remedy: " + obstacle.remedy());
         }
         lines.addAll(table.lines());
         lines.add("");

@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Holder;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
-import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.linux.agent.FileStatus;
@@ -58,7 +58,7 @@ public final class Containers {
             }
         } catch (IllegalArgumentException e) {
             findings.block(
-                    Obstacle.CONFINED, pid, "it runs in a container, and " + e.getMessage() + MemberChecks.REMEDY);
+                    ObstacleKind.NAMESPACE, pid, "it runs in a container, and " + e.getMessage() + MemberChecks.REMEDY);
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.holding.DirectoryListing;
 import org.fulcrum.runtime.job.holding.JobFile;
@@ -85,9 +86,13 @@ public final class CopyChecks {
                 && file.has(Use.WRITTEN)
                 && !file.isDeleted()
                 && isSqlite(file)) {
-            block(
-                    file,
-                    " is an open database of SQLite, which refuses to write to a copy; keep it on shared storage, or use journal_mode=WAL");
+            inventory
+                    .findings()
+                    .block(
+                            ObstacleKind.SQLITE,
+                            file.pid(),
+                            file.path()
+                                    + " is an open database of SQLite, which refuses to write to a copy; keep it on shared storage, or use journal_mode=WAL");
         }
         if (source.isCopied() && !isOwn(file) && !isReadable(file)) {
             block(file, " must be copied, but the job's user may not read it; wait until the job has closed it");

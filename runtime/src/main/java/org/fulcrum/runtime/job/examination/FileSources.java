@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.NameCaches;
 import org.fulcrum.runtime.job.Obstacle;
@@ -107,7 +108,7 @@ final class FileSources {
                     .ifPresent(path -> inventory
                             .findings()
                             .block(
-                                    Obstacle.LOCAL_FILE,
+                                    ObstacleKind.LOCAL_DISK,
                                     pid,
                                     "its TMPDIR " + path
                                             + " exists only on this node; add that disk to run.scratch on all nodes"));
@@ -166,11 +167,12 @@ final class FileSources {
             if (!file.has(Use.STREAM) || !inventory.replaceStream(file, text)) {
                 inventory
                         .findings()
-                        .block(
-                                e.kind(),
-                                file.pid(),
-                                text
-                                        + "; keep the job's files on shared storage, or in a directory of its own in /tmp");
+                        .add(
+                                e.blocker()
+                                        .withText(
+                                                text
+                                                        + "; keep the job's files on shared storage, or in a directory of its own in /tmp"),
+                                file.pid());
             }
             return new JobFile.Unused();
         }
@@ -302,7 +304,7 @@ final class FileSources {
             throw new Unmovable(Obstacle.LOCAL_FILE, "was renamed with a hard link, and its new name was not found");
         }
         if (file.status().type() != S_IFREG || file.has(Use.WRITTEN) && !file.isDeleted()) {
-            throw new Unmovable(Obstacle.LOCAL_FILE, "exists only on this node");
+            throw new Unmovable(ObstacleKind.LOCAL_DISK, "exists only on this node");
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
@@ -78,7 +79,7 @@ public final class MemberChecks {
             if (RESTRICTIONS.stream()
                     .anyMatch(key -> !numbers(status, key).equals(List.of(0))
                             && !numbers(status, key).equals(numbers(model, key)))) {
-                findings.block(Obstacle.CONFINED, pid, "the target node cannot apply its seccomp filter" + REMEDY);
+                findings.block(ObstacleKind.SECCOMP, pid, "the target node cannot apply its seccomp filter" + REMEDY);
             }
             if (Kernel.call(Nr.KCMP, pid, tid, KCMP_FILES, 0) > 0 || Kernel.call(Nr.KCMP, pid, tid, KCMP_FS, 0) > 0) {
                 findings.block(Obstacle.PROCESS, pid, "a thread has descriptors or a directory of its own" + REMEDY);
@@ -90,7 +91,7 @@ public final class MemberChecks {
         for (String link : LINKS) {
             if (!FileStatus.isSameFile(link, pid, OWN_LINKS.contains(link) ? firstOfContainer : scope.model())) {
                 findings.block(
-                        Obstacle.CONFINED,
+                        ObstacleKind.NAMESPACE,
                         pid,
                         "the target node cannot rebuild its root directory or its namespaces" + REMEDY);
             }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.Agent;
@@ -102,7 +103,7 @@ public final class NodeTies {
             probe.become(user);
             if (probe.call(Nr.SETNS, namespace, CLONE_NEWUSER) != 0 || probe.call(Nr.UNSHARE, CLONE_NEWUSER) != 0) {
                 findings.block(
-                        Obstacle.CONFINED,
+                        ObstacleKind.NAMESPACE,
                         pid,
                         "its container has another owner, or forbids user namespaces; move the processes one by one");
             }

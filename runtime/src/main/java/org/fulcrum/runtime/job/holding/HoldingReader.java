@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
@@ -119,22 +121,24 @@ public final class HoldingReader {
             return new OpenFile(file.flags(), relayed != null ? relayed : content(file));
         } catch (Unmovable e) {
             String text = "descriptor " + file.first().number() + " (" + file.link() + ") " + e.getMessage();
-            if (e.kind() == Obstacle.OUTSIDER && CallerStreams.mayBeStream(file)) {
+            if (Obstacle.OUTSIDER.causes(e.blocker()) && CallerStreams.mayBeStream(file)) {
                 return streams.replace(file, text);
             }
-            findings.block(e.kind(), file.first().pid(), text + remedy(e.kind(), file));
+            findings.add(
+                    e.blocker().withText(text + remedy(e.blocker(), file)),
+                    file.first().pid());
             return new OpenFile(file.flags(), new FreedStream());
         }
     }
 
-    private String remedy(Obstacle kind, Description file) {
-        if (kind == Obstacle.OUTSIDER
+    private String remedy(Reason blocker, Description file) {
+        if (Obstacle.OUTSIDER.causes(blocker)
                 && scope.link().isEmpty()
                 && SocketKind.isTcp(file.fd())
                 && LAUNCHERS.contains(ProcFs.status(file.first().pid(), "Name").orElse(""))) {
             return "; a multi-node job can move if it starts with `fulcrum run --nodes`";
         }
-        return kind == Obstacle.BUSY ? "; try again" : "; wait until the job has closed it";
+        return Obstacle.BUSY.causes(blocker) ? "; try again" : "; wait until the job has closed it";
     }
 
     private Holding content(Description file) throws Unmovable {
@@ -198,7 +202,7 @@ public final class HoldingReader {
         if (SocketKind.isUdp(socket.fd())) {
             return UnconnectedSocket.readUdp(socket, this);
         }
-        throw new Unmovable(Obstacle.DESCRIPTOR, "is no socket of Unix, TCP or UDP");
+        throw new Unmovable(ObstacleKind.OTHER_SOCKET, "is no socket of Unix, TCP or UDP");
     }
 
     /** Returns the entries that a process must add to its epoll instances. */

@@ -7,7 +7,7 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.holding.UsedFile.Use;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.sys.Kernel;
@@ -25,7 +25,7 @@ public record RegularFile(
 
     static RegularFile readDevice(Description file, HoldingReader job) throws Unmovable {
         if (!PLAIN_DEVICES.contains(file.link())) {
-            throw new Unmovable(Obstacle.DESCRIPTOR, "is a device");
+            throw new Unmovable(ObstacleKind.DEVICE, "is a device");
         }
         return new RegularFile(job.files().of(file.first().pid(), file.fd()).index(), 0);
     }

@@ -22,6 +22,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.NameCaches;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -96,7 +97,8 @@ public record SocketEnd(
         if (!hasPeer
                 && SocketState.unsentOfClosedPeer(socket.fd(), job.scope().network())
                         .isEmpty()) {
-            throw new Unmovable(Obstacle.OUTSIDER, "is a connection from " + state.key() + ", outside the job");
+            throw new Unmovable(
+                    ObstacleKind.OUTSIDE_CONNECTION, "is a connection from " + state.key() + ", outside the job");
         }
         if (job.scope().isFrozen() && !hasPeer && state.state() != TCP_CLOSE_WAIT) {
             throw new Unmovable(Obstacle.BUSY, "has not received the last bytes of its peer yet");

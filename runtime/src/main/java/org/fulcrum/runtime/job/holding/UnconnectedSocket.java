@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -62,7 +63,7 @@ public record UnconnectedSocket(
 
     static UnconnectedSocket readUdp(Description socket, HoldingReader job) throws Unmovable {
         if (SocketState.address(socket.fd(), Nr.GETPEERNAME).length > 0) {
-            throw new Unmovable(Obstacle.DESCRIPTOR, "is a connected UDP socket");
+            throw new Unmovable(ObstacleKind.OTHER_SOCKET, "is a connected UDP socket");
         }
         if ((FileCalls.events(socket.fd()) & POLLIN) != 0) {
             throw new Unmovable(Obstacle.BUSY, "has unread datagrams");

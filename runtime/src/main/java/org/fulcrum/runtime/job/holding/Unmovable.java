@@ -1,17 +1,28 @@
 package org.fulcrum.runtime.job.holding;
 
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Obstacle;
 
 /** Reports that a file cannot be made again at a new home. */
 public final class Unmovable extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final Obstacle kind;
+    private final transient Reason blocker;
 
     /** Creates the report. The text continues a sentence about the descriptor or the file. */
     public Unmovable(Obstacle kind, String text) {
-        super(text, null, false, false);
-        this.kind = kind;
+        this(kind.blocker(text));
+    }
+
+    /** Creates the report for an obstacle that the survey groups with others of its kind. */
+    public Unmovable(ObstacleKind kind, String text) {
+        this(kind.blocker(text));
+    }
+
+    private Unmovable(Reason blocker) {
+        super(blocker.text(), null, false, false);
+        this.blocker = blocker;
     }
 
     /** Returns the report for a file that also belongs to a process outside the job. */
@@ -19,7 +30,8 @@ public final class Unmovable extends Exception {
         return new Unmovable(Obstacle.OUTSIDER, "is also used outside the job");
     }
 
-    public Obstacle kind() {
-        return kind;
+    /** Returns the blocker, whose text lacks its subject. */
+    public Reason blocker() {
+        return blocker;
     }
 }

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.NameCaches;
@@ -81,8 +83,8 @@ public final class UsedFiles {
         Map<String, MemberFiles.Mapped> mapped = new LinkedHashMap<>();
         List<Vma> mappings = ProcFs.mappings(pid);
         for (Vma v : mappings) {
-            Optional<String> obstacle = obstacle(v);
-            obstacle.ifPresent(text -> findings.block(Obstacle.MAPPING, pid, text));
+            Optional<Reason> obstacle = obstacle(v);
+            obstacle.ifPresent(blocker -> findings.add(blocker, pid));
             if (v.systemV()) {
                 attachments.add(v);
             } else if (v.mailbox()) {
@@ -142,17 +144,19 @@ public final class UsedFiles {
         return new MemberFiles.Mapped(v.device(), v.inode(), file.index(), true);
     }
 
-    private static Optional<String> obstacle(Vma v) {
+    private static Optional<Reason> obstacle(Vma v) {
         String path = v.path();
 
         if (path.contains("[io_uring]")) {
-            return Optional.of("io_uring cannot move; start Julia and Node.js with UV_USE_IO_URING=0");
+            return Optional.of(ObstacleKind.IO_URING.blocker(
+                    "io_uring cannot move; start Julia and Node.js with UV_USE_IO_URING=0"));
         }
         boolean isDevice = path.startsWith("/dev/") && !path.startsWith("/dev/shm/") && !path.startsWith("/dev/zero");
         boolean isOfKernel = Stream.of("/anon_hugepage", "/[aio]", "/secretmem", "anon_inode:", "socket:")
                 .anyMatch(path::startsWith);
         return isDevice || isOfKernel
-                ? Optional.of("the mapping of " + path + " cannot move; wait until the job has removed it")
+                ? Optional.of(ObstacleKind.KERNEL_MAPPING.blocker(
+                        "the mapping of " + path + " cannot move; wait until the job has removed it"))
                 : Optional.empty();
     }
 }

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.work.SystemWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,10 +60,8 @@ final class PartNotices {
         return () -> {
             if (!done.contains(network)) {
                 servers.check()
-                        .ifPresent(port -> Thread.ofPlatform()
-                                .daemon()
-                                .name("notice for " + job.id())
-                                .start(() -> report(network, port, first)));
+                        .ifPresent(port -> SystemWork.INSTANCE.start(
+                                "notice for " + job.id(), () -> report(network, port, first)));
             }
         };
     }

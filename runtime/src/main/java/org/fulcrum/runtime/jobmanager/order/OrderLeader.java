@@ -5,7 +5,6 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.cluster.message.JobRequest;
@@ -53,8 +52,7 @@ public record OrderLeader(JobAccess site, PartTransfers.Sender severalParts) {
         return new Verdict(
                 verdict.possible(),
                 verdict.reasons().stream()
-                        .map(reason ->
-                                new Reason(reason.severity(), reason.code(), "part " + part + ": " + reason.text()))
+                        .map(reason -> reason.withText("part " + part + ": " + reason.text()))
                         .toList(),
                 verdict.estimatedBytes(),
                 verdict.estimatedPauseMillis(),

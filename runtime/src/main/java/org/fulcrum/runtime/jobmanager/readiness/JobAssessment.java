@@ -7,6 +7,7 @@ import java.util.Map;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.Ability;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.api.readiness.Prospect;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
@@ -63,8 +64,8 @@ record JobAssessment(SurveySettings settings) {
     Prospect answer(Ability ability, RequeueForecast.Result slurm, Examiner examiner) {
         Prospect storage = settings.canStore()
                 ? YES
-                : Prospect.of(List.of(
-                        Obstacle.STORAGE.blocker("the node has no checkpoint directory; set checkpoint.directory")));
+                : Prospect.of(List.of(ObstacleKind.NO_STORAGE.blocker(
+                        "the node has no checkpoint directory; set checkpoint.directory")));
         Prospect all = switch (ability) {
             case MIGRATE ->
                 withProcesses(slurm.migrate(), slurm.needsStorage() ? Ability.HIBERNATE : ability, examiner);
@@ -78,8 +79,7 @@ record JobAssessment(SurveySettings settings) {
                         .filter(reason ->
                                 all.answer() != Prospect.Answer.UNKNOWN || reason.severity() == Reason.Severity.NOTE)
                         .limit(MAX_REASONS)
-                        .map(reason -> new Reason(
-                                reason.severity(), reason.code(), PlainText.shortened(reason.text(), MAX_CHARS)))
+                        .map(reason -> reason.withText(PlainText.shortened(reason.text(), MAX_CHARS)))
                         .toList());
     }
 

@@ -7,7 +7,7 @@ import org.fulcrum.runtime.member.config.NodeConfig;
 import org.fulcrum.runtime.member.config.SlurmRules;
 
 /**
- * What a survey knows or assumes about its node.
+ * The facts and assumptions of a survey about its node.
  *
  * @param sharedDirectories directories on file systems that all nodes mount, besides the known file systems of networks
  * @param isConfigured whether the node has a configuration. Without one, the survey assumes a checkpoint directory.

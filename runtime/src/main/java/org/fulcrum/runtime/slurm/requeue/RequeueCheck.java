@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
@@ -46,19 +47,27 @@ record RequeueCheck(
         boolean startsSteps,
         boolean keepsOutput) {
     private static final String ADVICE = "; next time, submit it with FULCRUM_NETWORK=on";
-    static final String AS_GUESTS = "; its processes can still move as guests";
+    private static final String RUNS_SRUN = "has a running srun";
+    private static final String AS_GUESTS = "; its processes can still move as guests";
 
     /** With {@code enable_stepmgr}, this variable names the node that manages the steps of a job. */
     private static final String STEP_MANAGER = "SLURM_STEPMGR";
 
-    /** This release allocates MinCPUsNode on each node. Release 24.11 allocates only the CPUs of the tasks. */
+    /**
+     * This release allocates MinCPUsNode on each node. Release 24.11 spreads the tasks evenly then, but allocates only
+     * their CPUs.
+     */
     private static final int LAST_RELEASE_WITH_EVEN_SHARES = 2205;
 
     /** Assumed max difference between the clocks of the controller and of this node. */
     private static final long CLOCK_SKEW_SECONDS = 1;
 
     static OperatorException refusal(Job job, String cause) {
-        return new OperatorException(Obstacle.SLURM.code(), "Slurm job " + job.slurmId() + " " + cause);
+        return refusal(job, Obstacle.SLURM.blocker(cause), "");
+    }
+
+    private static OperatorException refusal(Job job, Reason cause, String alternative) {
+        return new OperatorException(cause.withText("Slurm job " + job.slurmId() + " " + cause.text()), alternative);
     }
 
     /** Does the checks that need no controller. */
@@ -66,17 +75,26 @@ record RequeueCheck(
         SlurmAllocation proxy = context.allocationOf(job)
                 .orElseThrow(() -> refusal(
                         job,
-                        "has no batch script with Fulcrum's proxy on this node; see docs/administrators/slurm.md"
-                                + AS_GUESTS));
+                        Obstacle.SLURM.blocker(
+                                "has no batch script with Fulcrum's proxy on this node; see docs/administrators/slurm.md"),
+                        AS_GUESTS));
         if (proxy.isSuspended()) {
-            throw refusal(job, "is suspended");
+            throw refusal(job, ObstacleKind.SUSPENDED.blocker("is suspended"), "");
         }
         if (proxy.hasRunningStep(job)) {
-            throw refusal(job, "has a running srun" + (job.isPart() ? "" : ADVICE) + AS_GUESTS);
+            throw refusal(
+                    job,
+                    job.isPart()
+                            ? Obstacle.SLURM.blocker(RUNS_SRUN)
+                            : ObstacleKind.RUNNING_SRUN.blocker(RUNS_SRUN + ADVICE),
+                    AS_GUESTS);
         }
         Optional<Integer> stray = proxy.strayProcess(() -> context.members(job));
         if (stray.isPresent()) {
-            throw refusal(job, "has process " + stray.get() + ", which is no part of job " + job.id() + AS_GUESTS);
+            throw refusal(
+                    job,
+                    Obstacle.SLURM.blocker("has process " + stray.get() + ", which is no part of job " + job.id()),
+                    AS_GUESTS);
         }
         return proxy;
     }
@@ -93,10 +111,10 @@ record RequeueCheck(
             throw new OperatorException(
                     "not-now", "the last handover of job " + job.id() + " has not ended; try again");
         }
-        Optional<String> obstacle =
+        Optional<Reason> obstacle =
                 obstacle(slurmJob, job.parts().size(), context.clock().epochMillis());
         if (obstacle.isPresent()) {
-            throw refusal(job, obstacle.get() + AS_GUESTS);
+            throw refusal(job, obstacle.get(), AS_GUESTS);
         }
         SlurmAllocation proxy = localChecks(context, job);
         SlurmSettings settings = context.cluster().settings().get(maxAge);
@@ -176,6 +194,7 @@ record RequeueCheck(
     static Optional<String> obstacleAtStart(
             SlurmContext context, SlurmJob job, SlurmAllocation proxy, int parts, SlurmSettings settings) {
         return obstacle(job, parts, context.clock().epochMillis())
+                .map(Reason::text)
                 .or(() -> settingsObstacle(proxy, true, settings))
                 .or(() -> Optional.of("cannot hibernate while its srun runs" + ADVICE)
                         .filter(_ -> parts == 0
@@ -227,13 +246,15 @@ record RequeueCheck(
             throw refusal(job, "is being preempted, so it can only hibernate");
         }
         if (slurmJob.showsAdminHold()) {
-            throw refusal(job, "would not start again, because an administrator holds it");
+            throw refusal(
+                    job, ObstacleKind.HELD.blocker("would not start again, because an administrator holds it"), "");
         }
         if (!partitionStartsJobs) {
             throw refusal(
                     job,
-                    "would not start again, because the partition "
-                            + slurmJob.demands().partition() + " is closed");
+                    ObstacleKind.CLOSED_PARTITION.blocker("would not start again, because the partition "
+                            + slurmJob.demands().partition() + " is closed"),
+                    "");
         }
     }
 
@@ -247,27 +268,32 @@ record RequeueCheck(
                         + " s; raise SuspendTime, or add the node to SuspendExcNodes"));
     }
 
-    static Optional<String> obstacle(SlurmJob job, int parts, long nowMillis) {
+    /** Returns why Slurm cannot requeue a job. The text continues a sentence about the job. */
+    static Optional<Reason> obstacle(SlurmJob job, int parts, long nowMillis) {
         if (!job.isBatch()) {
-            return Optional.of("is interactive, and Slurm requeues only batch jobs");
+            return Optional.of(ObstacleKind.INTERACTIVE.blocker("is interactive, and Slurm requeues only batch jobs"));
         }
         if (job.demands().isHeterogeneous()) {
-            return Optional.of("is heterogeneous");
+            return Optional.of(ObstacleKind.HETEROGENEOUS.blocker("is heterogeneous"));
         }
         if (job.demands().nodeCount() > Math.max(1, parts)) {
-            return Optional.of("has several nodes, but no job network" + ADVICE);
+            return Optional.of(ObstacleKind.NO_JOB_NETWORK.blocker("has several nodes, but no job network" + ADVICE));
         }
         if (job.demands().hasDevices()) {
-            return Optional.of("has generic resources, such as GPUs");
+            return Optional.of(ObstacleKind.GENERIC_RESOURCES.blocker("has generic resources, such as GPUs"));
         }
         if (!job.reservation().isEmpty()) {
-            return Optional.of("runs in the reservation " + job.reservation());
+            return Optional.of(ObstacleKind.RESERVATION.blocker("runs in the reservation " + job.reservation()));
         }
         if (!job.isRunning()) {
-            return Optional.of("is " + job.state().toLowerCase(Locale.ROOT));
+            String text = "is " + job.state().toLowerCase(Locale.ROOT);
+            return Optional.of(
+                    job.state().equals("SUSPENDED")
+                            ? ObstacleKind.SUSPENDED.blocker(text)
+                            : Obstacle.SLURM.blocker(text));
         }
         boolean isLate = job.times().endSeconds() != 0 && job.times().endSeconds() * 1000 <= nowMillis;
-        return isLate ? Optional.of("has reached its time limit") : Optional.empty();
+        return Optional.of(Obstacle.SLURM.blocker("has reached its time limit")).filter(_ -> isLate);
     }
 
     /** Returns whether Slurm appends to a job's output after a requeue. */

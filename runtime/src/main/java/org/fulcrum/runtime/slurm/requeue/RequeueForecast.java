@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.api.readiness.Prospect;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
@@ -36,7 +38,7 @@ public record RequeueForecast(
         Optional<BatchProxy> task,
         Supplier<Set<Integer>> members) {
     /**
-     * What Slurm allows for a job.
+     * The abilities of a job, as far as Slurm decides them.
      *
      * @param needsStorage whether a migration goes through the checkpoint directory
      */
@@ -50,7 +52,8 @@ public record RequeueForecast(
     /** Makes the checks. {@code canStore} is true if the node has a checkpoint directory. */
     public Result check(boolean canStore) {
         Facts facts = new Facts();
-        Optional<String> tracking = settings.trackingObstacle().map(SlurmSettings.Problem::describe);
+        Optional<Reason> tracking =
+                settings.trackingObstacle().map(problem -> Obstacle.SLURM.blocker(problem.describe()));
         if (tracking.isPresent()) {
             return new Result(blockedBy(tracking), blockedBy(tracking), blockedBy(tracking), false);
         }
@@ -83,7 +86,7 @@ public record RequeueForecast(
         }
     }
 
-    private Optional<String> protectionObstacle(Facts facts) {
+    private Optional<Reason> protectionObstacle(Facts facts) {
         Optional<SlurmAllocation> allocation = facts.allocationOf(job);
         return SlurmProtection.obstacle(
                         slurmJob,
@@ -95,7 +98,7 @@ public record RequeueForecast(
                         clock.epochMillis())
                 .or(() -> allocation
                         .filter(found -> found.hasRunningStep(job))
-                        .map(_ -> "it runs " + SlurmProtection.SRUN));
+                        .map(_ -> ObstacleKind.SCRIPT_WITH_SRUN.blocker("it runs " + SlurmProtection.SRUN)));
     }
 
     /** Returns whether the job would get a job network from its variable or from its partition. */
@@ -105,13 +108,13 @@ public record RequeueForecast(
                 .isPresent();
     }
 
-    private static Prospect blockedBy(Optional<String> obstacle) {
-        return Prospect.of(obstacle.map(Obstacle.SLURM::blocker).stream().toList());
+    private static Prospect blockedBy(Optional<Reason> obstacle) {
+        return Prospect.of(obstacle.stream().toList());
     }
 
     private static Prospect refusal(OperatorException refused) {
-        return refused.code().equals(Obstacle.SLURM.code())
-                ? blockedBy(Optional.of(Failures.describe(refused).replace(RequeueCheck.AS_GUESTS, "")))
+        return refused.blocker().isPresent()
+                ? blockedBy(refused.blocker())
                 : Prospect.unknown("it is changing its allocation");
     }
 

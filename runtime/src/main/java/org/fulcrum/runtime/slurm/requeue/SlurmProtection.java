@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
@@ -82,14 +85,14 @@ public final class SlurmProtection {
                 .filter(found -> found.owner().uid() == job.uid())
                 .orElseThrow(() -> new IOException("the controller does not know the job"));
         SlurmSettings settings = context.cluster().settings().get(SETTINGS_AGE);
-        Optional<String> obstacle = obstacle(
+        Optional<Reason> obstacle = obstacle(
                 slurmJob,
                 job.isPart(),
                 RequeueCheck.keepsOutput(proxy, settings),
                 context.local().script(settings, job.slurmId()),
                 context.clock().epochMillis());
         if (obstacle.isPresent()) {
-            throw new IOException(obstacle.get());
+            throw new IOException(obstacle.get().text());
         }
         if (Ticket.of(slurmJob)
                 .filter(ticket -> ticket.isOpen() || ticket.restarts() == slurmJob.restarts())
@@ -106,24 +109,25 @@ public final class SlurmProtection {
     }
 
     /** Returns why a requeue could not continue a job from a checkpoint. */
-    static Optional<String> obstacle(
+    static Optional<Reason> obstacle(
             SlurmJob job, boolean hasNetwork, boolean keepsOutput, String script, long nowMillis) {
         if (job.demands().nodeCount() > 1) {
-            return Optional.of("it has several nodes");
+            return Optional.of(ObstacleKind.MULTI_NODE.blocker("it has several nodes"));
         }
         if (hasNetwork) {
-            return Optional.of("it has a job network; submit it with FULCRUM_NETWORK=off");
+            return Optional.of(Obstacle.SLURM.blocker("it has a job network; submit it with FULCRUM_NETWORK=off"));
         }
         if (!job.isRequeueable()) {
-            return Optional.of("Slurm may not requeue it; submit it with --requeue");
+            return Optional.of(ObstacleKind.NO_REQUEUE.blocker("Slurm may not requeue it; submit it with --requeue"));
         }
         if (!keepsOutput) {
-            return Optional.of("a requeue would truncate its output; submit it with --open-mode=append");
+            return Optional.of(
+                    Obstacle.SLURM.blocker("a requeue would truncate its output; submit it with --open-mode=append"));
         }
         if (HandoverWarnings.containsSrun(script)) {
-            return Optional.of("its script contains " + SRUN);
+            return Optional.of(ObstacleKind.SCRIPT_WITH_SRUN.blocker("its script contains " + SRUN));
         }
-        return RequeueCheck.obstacle(job, 0, nowMillis).map("it "::concat);
+        return RequeueCheck.obstacle(job, 0, nowMillis).map(cause -> cause.withText("it " + cause.text()));
     }
 
     /** Takes {@link #begin} back, because the job stays unprotected. */

@@ -61,19 +61,24 @@ class ClusterReadinessTest {
     }
 
     @Test
-    void obstaclesIgnorePidsAndPathsAndAreRankedByCores() {
+    void obstaclesAreGroupedByKindOrCodeAndRankedByCores() {
         List<RankedObstacle> ranking = cluster(node(
                         "n1",
                         job("a", 1, 1, no("job-scratch", "process 7 (du): it lists /tmp/a; wait")),
                         job("b", 2, 1, no("job-scratch", "process 81 (ls) and 2 more: it lists /tmp/b; wait")),
-                        job("c", 4, 1, no("job-slurm", "Slurm job 3 has generic resources, such as GPUs"))))
+                        job("c", 4, 1, Prospect.of(List.of(ObstacleKind.GENERIC_RESOURCES.blocker("has GPUs")))),
+                        job("d", 8, 1, Prospect.of(List.of(ObstacleKind.SECCOMP.blocker("has a filter")))),
+                        job("e", 1, 1, no("own-filter", "has its own filter")),
+                        job("f", 5, 1, Prospect.of(List.of(ObstacleKind.INTERACTIVE.blocker("is interactive"))))))
                 .obstacles();
         assertEquals(
-                List.of(List.of("c"), List.of("a", "b")),
+                List.of(List.of("d", "e"), List.of("f"), List.of("c"), List.of("a", "b")),
                 ranking.stream().map(RankedObstacle::jobs).toList());
         assertEquals(
                 new RankedObstacle(
-                        new ObstacleKind("job-scratch", "it lists …", "wait"),
+                        "job-scratch",
+                        "job-scratch, for example: process 7 (du): it lists /tmp/a; wait",
+                        "see job-scratch in docs/reference/reasons.md",
                         List.of(Ability.MIGRATE, Ability.HIBERNATE),
                         List.of("a", "b"),
                         3),

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -65,7 +66,9 @@ class HandoverRulesTest {
         SlurmJob job =
                 SlurmJob.of(Map.of("State", "RUNNING", "BatchFlag", "1", "TimeLimit", "1:00", "EndTime", "1000"));
         assertEquals(Optional.empty(), RequeueCheck.obstacle(job, 0, 999_000));
-        assertEquals(Optional.of("has reached its time limit"), RequeueCheck.obstacle(job, 0, 1_000_000));
+        assertEquals(
+                Optional.of("has reached its time limit"),
+                RequeueCheck.obstacle(job, 0, 1_000_000).map(Reason::text));
     }
 
     @ParameterizedTest

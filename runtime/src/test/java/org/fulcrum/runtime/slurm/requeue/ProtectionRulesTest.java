@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.allocation.SlurmOutput;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
@@ -112,7 +113,9 @@ class ProtectionRulesTest {
     void userLearnsWhyAJobIsUnprotected(String nodes, String requeue, String resources, String script, String cause) {
         SlurmJob job = SlurmJob.of(Map.of(
                 "State", "RUNNING", "BatchFlag", "1", "NumNodes", nodes, "Requeue", requeue, "tres-alloc", resources));
-        String obstacle = SlurmProtection.obstacle(job, false, true, script, 0).orElse("none");
+        String obstacle = SlurmProtection.obstacle(job, false, true, script, 0)
+                .map(Reason::text)
+                .orElse("none");
         assertTrue(obstacle.contains(cause), obstacle);
     }
 

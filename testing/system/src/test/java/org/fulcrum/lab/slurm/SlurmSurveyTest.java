@@ -100,6 +100,22 @@ class SlurmSurveyTest extends SlurmSite {
                     python(
                             "s = socket.create_server((\"127.0.0.1\", 0)); a = socket.create_connection(s.getsockname()); b = s.accept()")));
 
+    /** The survey must group the causes of the samples under these titles. */
+    private static final List<String> OBSTACLES = List.of(
+            "multi-node job without a job network",
+            "running srun without a job network",
+            "TCP connection that leaves the job",
+            "connected UDP socket, or a socket of another protocol",
+            "file or directory on a local disk",
+            "SQLite database in a scratch directory",
+            "process that a signal has stopped",
+            "process under a debugger or tracer",
+            "seccomp filter",
+            "mapped device, huge pages or native AIO",
+            "suspended job",
+            "job that must not be requeued",
+            "script with srun");
+
     SlurmSurveyTest() {
         super("survey-jobs");
     }
@@ -197,6 +213,13 @@ class SlurmSurveyTest extends SlurmSite {
                 JsonParser.parseString(run("fulcrum survey --json")).getAsJsonObject();
         assertAnswers(jobs, ofDaemons);
         assertEquals(survey.get("shares"), ofDaemons.get("shares"));
+        Set<String> titles = survey.getAsJsonArray("obstacles").asList().stream()
+                .map(obstacle -> obstacle.getAsJsonObject().get("title").getAsString())
+                .collect(Collectors.toSet());
+        assertEquals(
+                List.of(),
+                OBSTACLES.stream().filter(title -> !titles.contains(title)).toList(),
+                titles::toString);
         jobs.forEach((sample, job) -> {
             List<String> migration = outcome(job.migrate("n2"));
             assertContains(sample.cause, migration.getLast());
