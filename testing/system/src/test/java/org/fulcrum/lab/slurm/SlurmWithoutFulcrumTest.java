@@ -70,7 +70,9 @@ class SlurmWithoutFulcrumTest extends SlurmSite {
             assertEquals(
                     plain.lines().sorted().toList(),
                     batch("", "#!/bin/bash -u~" + SHOW_START).lines().sorted().toList());
-            assertEquals("1", batch("--export=NONE", "#!/usr/bin/env -S perl -w~print $^W"));
+            // The notice of sbatch about --export comes first.
+            String output = batch("--export=NONE", "#!/usr/bin/env -S perl -w~print $^W");
+            assertEquals("1", output.lines().toList().getLast(), output);
         }
     }
 
