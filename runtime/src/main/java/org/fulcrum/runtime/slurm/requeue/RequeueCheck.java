@@ -227,6 +227,14 @@ record RequeueCheck(
         return hasPrivateDirectories() || job.hasPeers() || startsSteps;
     }
 
+    /** Returns the way of the job to a destination, or to any other node. */
+    HandoverTimes.Route routeTo(Optional<String> destination) {
+        if (destination.equals(Optional.of(Job.STORAGE))) {
+            return HandoverTimes.Route.TO_STORAGE;
+        }
+        return needsStorage() ? HandoverTimes.Route.THROUGH_STORAGE : HandoverTimes.Route.DIRECT;
+    }
+
     /** Throws why the job cannot get an allocation on a certain other node, whichever it is. */
     void requireMovable(boolean canStore) throws OperatorException {
         if (needsStorage() && !canStore) {

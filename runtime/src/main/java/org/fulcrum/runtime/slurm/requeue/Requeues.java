@@ -54,6 +54,7 @@ public final class Requeues implements JobTransport {
     private final SlurmContext context;
     private final ClusterFacts cluster;
     private final RoomQueue rooms;
+    private final HandoverTimes times = new HandoverTimes();
     private final FailedHandovers failures = new FailedHandovers();
 
     /** Prepares the handovers of a node. */
@@ -140,9 +141,10 @@ public final class Requeues implements JobTransport {
     }
 
     private static Reason blocker(Exception obstacle) {
-        return Reason.blocker(
-                obstacle instanceof OperatorException known ? known.code() : Obstacle.SLURM.code(),
-                Failures.describe(obstacle));
+        String text = Failures.describe(obstacle);
+        return obstacle instanceof OperatorException known
+                ? known.blocker().orElse(Reason.blocker(known.code(), "")).withText(text)
+                : Obstacle.SLURM.blocker(text);
     }
 
     @Override
@@ -172,14 +174,16 @@ public final class Requeues implements JobTransport {
                 SlurmAllocation unusedProxy = RequeueCheck.localChecks(context, job);
                 return context.moves().explain(job, node, options);
             }
-            return examine(check(job, node, options.cause()), node, options);
+            RequeueCheck check = check(job, node, options.cause());
+            Verdict verdict = examine(check, node, options);
+            return options.cause() == MoveCause.ORDER ? times.addTo(verdict, check.routeTo(node)) : verdict;
         } catch (OperatorException | IOException obstacle) {
             return Verdict.of(List.of(blocker(obstacle)), 0, 0);
         }
     }
 
     private Verdict examine(RequeueCheck check, Optional<String> node, JobMoves.Options options) {
-        boolean isDirect = !node.equals(Optional.of(Job.STORAGE)) && !check.needsStorage();
+        boolean isDirect = check.routeTo(node) == HandoverTimes.Route.DIRECT;
         Verdict verdict = context.moves().explain(check.job(), isDirect ? node : Optional.of(Job.STORAGE), options);
         List<Reason> reasons = new ArrayList<>(verdict.reasons());
         reasons.addAll(check.warnings());
@@ -224,11 +228,15 @@ public final class Requeues implements JobTransport {
             check.warnings().forEach(warnings);
             result.warnings().forEach(warnings);
         }
-        return result instanceof MoveResult.Moved moved
+        MoveResult whole = result instanceof MoveResult.Moved moved
                         && job.hasPeers()
                         && !moved.cost().to().equals(Job.STORAGE)
                 ? awaitFurtherParts(job, moved, warnings)
                 : result;
+        if (whole instanceof MoveResult.Moved moved && moved.cost().to().equals(node)) {
+            times.learn(verdict, check.routeTo(Optional.of(node)), moved.cost());
+        }
+        return whole;
     }
 
     /** The handover ends with the first part, but the job pauses until the other parts have resumed too. */

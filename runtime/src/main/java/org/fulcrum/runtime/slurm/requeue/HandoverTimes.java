@@ -1,0 +1,52 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.util.EnumMap;
+import java.util.Map;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.Verdict;
+
+/** Estimates the time that Slurm's requeue adds to a migration, from this node's earlier handovers. Thread-safe. */
+final class HandoverTimes {
+    /** Weight of the latest handover. */
+    private static final double WEIGHT = 0.5;
+
+    /** The ways of a job, each with the delays that are assumed before the first handover. */
+    enum Route {
+        DIRECT(new Delays(3_000, 0)),
+        THROUGH_STORAGE(new Delays(5_000, 4_000)),
+        TO_STORAGE(new Delays(1_500, 0));
+
+        private final Delays assumed;
+
+        Route(Delays assumed) {
+            this.assumed = assumed;
+        }
+    }
+
+    private record Delays(double totalMillis, double pauseMillis) {}
+
+    private final Map<Route, Delays> learned = new EnumMap<>(Route.class);
+
+    /** Returns the verdict about the job's processes, with the delays of a handover. */
+    synchronized Verdict addTo(Verdict ofProcesses, Route route) {
+        Delays delays = learned.getOrDefault(route, route.assumed);
+        return new Verdict(
+                ofProcesses.possible(),
+                ofProcesses.reasons(),
+                ofProcesses.estimatedBytes(),
+                ofProcesses.estimatedPauseMillis() + delays.pauseMillis,
+                ofProcesses.estimatedTotalMillis() + delays.totalMillis);
+    }
+
+    /** Compares a finished handover with the verdict about its processes. */
+    synchronized void learn(Verdict ofProcesses, Route route, MoveCost cost) {
+        learned.merge(
+                route,
+                new Delays(
+                        Math.max(0, cost.totalMillis() - ofProcesses.estimatedTotalMillis()),
+                        Math.max(0, cost.frozenMillis() - ofProcesses.estimatedPauseMillis())),
+                (before, now) -> new Delays(
+                        before.totalMillis + WEIGHT * (now.totalMillis - before.totalMillis),
+                        before.pauseMillis + WEIGHT * (now.pauseMillis - before.pauseMillis)));
+    }
+}
