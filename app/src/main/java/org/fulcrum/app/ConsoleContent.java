@@ -20,8 +20,10 @@ import javafx.scene.input.KeyCombination;
 import javafx.scene.layout.BorderPane;
 import javafx.scene.layout.StackPane;
 import javafx.util.Duration;
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.readiness.SurveyOperator;
 import org.fulcrum.views.activity.ActivityView;
+import org.fulcrum.views.kit.FullTexts;
+import org.fulcrum.views.kit.QuestionLayer;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
 import org.fulcrum.views.kit.data.SnapshotFeed;
@@ -51,10 +53,11 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
      * @param clock clock with the zone in which times are shown
      * @param fxThread executor that runs tasks on the JavaFX thread
      */
-    public ConsoleContent(Operator operator, Clock clock, Executor fxThread, WindowCommands window) {
+    public ConsoleContent(SurveyOperator operator, Clock clock, Executor fxThread, WindowCommands window) {
         this.window = window;
         Toasts toasts = new Toasts();
-        NoticeBell bell = new NoticeBell(toasts, clock);
+        QuestionLayer questions = new QuestionLayer();
+        NoticeBell bell = new NoticeBell(toasts, questions, clock);
         news = new NewsWatch(clock);
         screens = new Screens(operator, bell, clock, fxThread, this::runInBackground);
         bar = new TopBar(screens.choice(), bell, screens::search, screens::undo, screens::showHelp, window);
@@ -66,12 +69,13 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         StackPane.setAlignment(banner, Pos.TOP_LEFT);
         StackPane centre = new StackPane(new BorderPane(screens.place(), null, null, bottom, null));
         centre.getChildren().addAll(screens.layers());
-        centre.getChildren().add(toasts);
+        centre.getChildren().addAll(toasts, questions);
         centre.setMinSize(0, 0);
         screens.layers().forEach(layer -> layer.visibleProperty().subscribe(_ -> place(toasts)));
         setCenter(centre);
         setTop(bar);
         setBottom(status);
+        FullTexts.showOnHover(this);
         heightProperty()
                 .subscribe(height ->
                         activity.setVisibleRows(Math.max(1, (int) (height.doubleValue() / HEIGHT_PER_ACTIVITY_ROW))));

@@ -25,13 +25,13 @@ final class HelpLayer extends ModalLayer {
     private static final double MARGIN = 16;
 
     private static final String KEYS = """
-    Ctrl+1 … 7|choose a screen
+    Ctrl+1 … 8|choose a screen
     Ctrl+K|search
     Ctrl+Z|cancel the running move, or undo the last one
     Arrows|go from card to card, and from chip to chip
     Enter|open or resume a job; move a program
     M, B, H|move to a chosen node, the best node, or home
-    S, P|store a job; move only its processes
+    S, K, P|store a job; checkpoint it; move only its processes
     J|give the job of a program a new home
     Space, Ctrl+A|select a program or a node; all nodes
     C|cancel the move of a chip
@@ -76,11 +76,12 @@ final class HelpLayer extends ModalLayer {
         badge.show("n1");
         add(grid, badge, "the home node of a program; each home has its colour");
         add(grid, new FontIcon(Feather.LAYERS), "a job, with the number of its processes");
+        add(grid, new FontIcon(Feather.LINK), "one part of a multi-node job");
         add(grid, new FontIcon(Feather.HOME), "the program runs on its home node");
         add(grid, new FontIcon(Feather.SEND), "it runs elsewhere, and still needs its home");
         add(grid, new FontIcon(Feather.LOG_OUT), "it is leaving; or the node is being drained");
         add(grid, new FontIcon(Feather.CORNER_DOWN_LEFT), "it is returning home");
-        add(grid, new FontIcon(Feather.ANCHOR), "it cannot move; point at it for the reason");
+        add(grid, new FontIcon(Feather.ANCHOR), "it cannot move, and a job is then yellow");
         add(grid, new FontIcon(Feather.X_OCTAGON), "it was lost with a node");
         add(grid, new FontIcon(Feather.LOCK), "the node is cordoned, and takes no programs");
         add(grid, new FontIcon(Feather.CLOCK), "age of the information; a card fades after 5 s");

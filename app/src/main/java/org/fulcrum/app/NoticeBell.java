@@ -11,6 +11,7 @@ import javafx.scene.control.MenuItem;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.views.kit.Controls;
+import org.fulcrum.views.kit.QuestionLayer;
 import org.fulcrum.views.kit.Toasts;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Notice;
@@ -23,14 +24,16 @@ final class NoticeBell extends Button implements Notice.Board {
     private static final PseudoClass UNREAD = PseudoClass.getPseudoClass("unread");
 
     private final Notice.Board toasts;
+    private final QuestionLayer questions;
     private final Clock clock;
     private final ContextMenu menu = new ContextMenu();
     private int unread;
 
     /** Creates the button. It passes each notice on to {@code toasts}. */
-    NoticeBell(Notice.Board toasts, Clock clock) {
+    NoticeBell(Notice.Board toasts, QuestionLayer questions, Clock clock) {
         super(null, new FontIcon(Feather.BELL));
         this.toasts = toasts;
+        this.questions = questions;
         this.clock = clock;
         setId("notices");
         getStyleClass().addAll("flat", "notice-bell");
@@ -63,6 +66,11 @@ final class NoticeBell extends Button implements Notice.Board {
     @Override
     public void withdraw(Notice notice) {
         toasts.withdraw(notice);
+    }
+
+    @Override
+    public void ask(Notice.Question question) {
+        questions.ask(question);
     }
 
     private void setUnread(int count) {

@@ -34,6 +34,7 @@ import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.readiness.NodeReadiness;
 import org.fulcrum.runtime.api.reboot.Reboots;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -209,6 +210,11 @@ final class ReconnectingConnection implements Connection, Archive {
     @Override
     public CompletableFuture<List<NodePartners>> partners() {
         return ask(Connection::partners);
+    }
+
+    @Override
+    public CompletableFuture<NodeReadiness> survey(String node) {
+        return ask(connection -> connection.survey(node));
     }
 
     @Override

@@ -20,7 +20,9 @@ public enum ScreenName {
     /** The events of the last day. */
     EVENTS("Events", Feather.CLOCK, KeyCode.DIGIT6),
     /** The priorities between sites. */
-    SITES("Sites", Feather.GLOBE, KeyCode.DIGIT7);
+    SITES("Sites", Feather.GLOBE, KeyCode.DIGIT7),
+    /** The jobs that could leave their nodes, and the obstacles of the others. */
+    READINESS("Readiness", Feather.CHECK_SQUARE, KeyCode.DIGIT8);
 
     final String title;
     final Feather icon;

@@ -9,9 +9,9 @@ import javafx.scene.Node;
 import javafx.scene.layout.BorderPane;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.runtime.api.readiness.SurveyOperator;
 import org.fulcrum.views.decisions.DecisionsController;
 import org.fulcrum.views.decisions.DecisionsView;
 import org.fulcrum.views.decisions.SteadyRecommendations;
@@ -40,6 +40,7 @@ import org.fulcrum.views.policy.PolicyModel;
 import org.fulcrum.views.policy.PolicyView;
 import org.fulcrum.views.priorities.PrioritiesView;
 import org.fulcrum.views.processes.ProcessesView;
+import org.fulcrum.views.readiness.ReadinessView;
 import org.fulcrum.views.search.Match;
 import org.fulcrum.views.search.SearchLayer;
 import org.fulcrum.views.sites.DetachController;
@@ -68,7 +69,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     private final Supplier<NodeView> node;
     private final List<Node> layers;
 
-    Screens(Operator operator, Notice.Board notices, Clock clock, Executor fxThread, Executor background) {
+    Screens(SurveyOperator operator, Notice.Board notices, Clock clock, Executor fxThread, Executor background) {
         HomePalette palette = new HomePalette();
         Archive archive = operator.archive();
 
@@ -103,6 +104,8 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
                 ScreenName.NODE, () -> new NodeView(archive, operator.jobs(), this, this, palette, clock, fxThread));
         choice.addScreen(ScreenName.EVENTS, () -> new EventsView(archive, notices, clock, fxThread, background));
         choice.addScreen(ScreenName.SITES, () -> new PrioritiesView(operator, notices, fxThread));
+        choice.addScreen(
+                ScreenName.READINESS, () -> new ReadinessView(operator, clock.getZone(), fxThread, background));
         place.setMinSize(0, 0);
         layers = List.of(
                 new PlanLayer(detachModel, sites, () -> new DetachView(detachModel, sites, palette)),
@@ -271,6 +274,16 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     @Override
     public void maintain(List<String> nodes) {
         maintenance.open(nodes);
+    }
+
+    @Override
+    public void stopReboot() {
+        maintenance.stopReboot();
+    }
+
+    @Override
+    public void checkpoint(String id) {
+        mapController.moves().checkpoint(id);
     }
 
     @Override

@@ -21,9 +21,9 @@ import org.kordamp.ikonli.javafx.FontIcon;
 
 /** The bar at the top of a window: cluster, screens, search, automation level, notices, and a menu. */
 final class TopBar extends HBox {
-    private static final double COMPACT_WIDTH = 1560;
-    private static final double AUTOMATION_WIDTH = 1200;
-    private static final double NARROW_WIDTH = 1000;
+    private static final double COMPACT_WIDTH = 1690;
+    private static final double AUTOMATION_WIDTH = 1270;
+    private static final double NARROW_WIDTH = 1100;
     private static final double SEARCH_WIDTH = 190;
     private static final double NAME_WIDTH = 64;
 

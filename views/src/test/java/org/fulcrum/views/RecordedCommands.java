@@ -80,6 +80,11 @@ public final class RecordedCommands implements ProgramCommands, JobCommands, Nod
     }
 
     @Override
+    public void checkpoint(String id) {
+        orders.add("checkpoint " + id);
+    }
+
+    @Override
     public void cancelMove(String id) {
         orders.add("cancel " + id);
     }

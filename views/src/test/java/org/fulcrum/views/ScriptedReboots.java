@@ -38,7 +38,8 @@ public final class ScriptedReboots implements Reboots {
                 order.nodes().stream()
                         .map(name -> new RebootProgress.Node(name, RebootStage.WAITING, Samples.TAKEN_AT, ""))
                         .toList(),
-                List.of());
+                List.of(),
+                order.atOnce());
         return latest();
     }
 
@@ -54,7 +55,8 @@ public final class ScriptedReboots implements Reboots {
                 p.hibernates(),
                 "vera has cancelled it",
                 p.nodes(),
-                List.of());
+                List.of(),
+                p.atOnce());
         return latest();
     }
 }

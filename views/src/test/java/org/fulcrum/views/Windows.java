@@ -5,15 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javafx.application.Platform;
 import javafx.css.PseudoClass;
+import javafx.event.Event;
 import javafx.scene.Node;
 import javafx.scene.Scene;
 import javafx.scene.control.Labeled;
+import javafx.scene.input.MouseButton;
+import javafx.scene.input.MouseEvent;
 import javafx.stage.Stage;
+import org.fulcrum.views.kit.FullTexts;
 import org.fulcrum.views.kit.Screenshot;
 import org.testfx.api.FxRobot;
 import org.testfx.util.WaitForAsyncUtils;
@@ -81,5 +87,40 @@ public final class Windows {
             }
         });
         assertTrue(Files.size(file) > 10_000);
+    }
+
+    /** Returns the shown texts that are cut off, and that no tooltip shows whole when the pointer rests on them. */
+    public static List<String> unreadableTexts(Node root) {
+        List<String> texts = new ArrayList<>();
+        for (Node node : root.lookupAll("*")) {
+            if (node instanceof Labeled control && isShown(control) && FullTexts.isCutOff(control)) {
+                Event.fireEvent(
+                        control,
+                        new MouseEvent(
+                                MouseEvent.MOUSE_MOVED,
+                                0,
+                                0,
+                                0,
+                                0,
+                                MouseButton.NONE,
+                                0,
+                                false,
+                                false,
+                                false,
+                                false,
+                                false,
+                                false,
+                                false,
+                                false,
+                                false,
+                                true,
+                                null));
+                if (control.getTooltip() == null
+                        || !control.getTooltip().getText().contains(control.getText())) {
+                    texts.add(control.getText());
+                }
+            }
+        }
+        return texts;
     }
 }

@@ -28,6 +28,10 @@ import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
+import org.fulcrum.runtime.api.readiness.JobReadiness;
+import org.fulcrum.runtime.api.readiness.NodeReadiness;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
+import org.fulcrum.runtime.api.readiness.Prospect;
 
 /** Groups the equal programs of a sample snapshot into jobs of three or four processes. Refuses all orders. */
 final class SampleJobs implements Jobs {
@@ -105,7 +109,8 @@ final class SampleJobs implements Jobs {
                                 members.get(i).key().pid(),
                                 members.get(i).node(),
                                 members.get(i).command(),
-                                MPI_PROGRAMS.contains(program) ? i : -1))
+                                MPI_PROGRAMS.contains(program) ? i : -1,
+                                MPI_PROGRAMS.contains(program)))
                         .toList(),
                 now.minusMillis(first.aliveMillis()),
                 Optional.empty(),
@@ -139,6 +144,25 @@ final class SampleJobs implements Jobs {
     @Override
     public CompletableFuture<SlurmOverview> slurm(String asked, String node) {
         return CompletableFuture.completedFuture(SampleSlurm.overview(snapshot, byHome));
+    }
+
+    CompletableFuture<NodeReadiness> survey(String node) {
+        return CompletableFuture.completedFuture(new NodeReadiness(
+                node,
+                snapshot.takenAt().toEpochMilli(),
+                byHome.getOrDefault(node, List.of()).stream()
+                        .map(SampleJobs::readiness)
+                        .toList(),
+                List.of()));
+    }
+
+    private static JobReadiness readiness(JobSnapshot job) {
+        Prospect prospect = Prospect.of(
+                job.obstacle().isEmpty()
+                        ? List.of()
+                        : List.of(ObstacleKind.OUTSIDE_CONNECTION.blocker(job.obstacle())));
+        String id = job.slurmId().isEmpty() ? job.key().id() : "slurm/" + job.slurmId();
+        return new JobReadiness(id, job.user(), job.members().size(), 1, false, prospect, prospect, prospect);
     }
 
     @Override

@@ -19,7 +19,6 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodePartners;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -28,17 +27,19 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.readiness.NodeReadiness;
+import org.fulcrum.runtime.api.readiness.SurveyOperator;
 import org.fulcrum.runtime.api.reboot.Reboots;
 
 /** Operator that provides sample snapshots. Refuses every order, because the gallery moves nothing. */
-final class SampleOperator implements Operator {
+final class SampleOperator implements SurveyOperator {
     private static final long ESTIMATED_BYTES = 96L << 20;
     private static final Reason SAMPLE_REFUSAL =
             Reason.blocker("sample", "this is the gallery: it shows sample data and moves nothing");
 
     private final List<Consumer<ClusterSnapshot>> listeners = new CopyOnWriteArrayList<>();
     private final Archive archive;
-    private final Jobs jobs;
+    private final SampleJobs jobs;
     private volatile ClusterSnapshot snapshot;
 
     /** Creates an operator with the default sample snapshot. */
@@ -168,6 +169,11 @@ final class SampleOperator implements Operator {
                         false,
                         false))
                 .toList());
+    }
+
+    @Override
+    public CompletableFuture<NodeReadiness> survey(String node) {
+        return jobs.survey(node);
     }
 
     @Override

@@ -67,7 +67,8 @@ class PicturesWindowTest {
                 robot.interact(
                         () -> small.table("#process-table").getSelectionModel().select(7));
                 small.write("programs" + suffix);
-                for (ScreenName screen : List.of(ScreenName.DECISIONS, ScreenName.POLICY, ScreenName.NODE)) {
+                for (ScreenName screen :
+                        List.of(ScreenName.DECISIONS, ScreenName.READINESS, ScreenName.POLICY, ScreenName.NODE)) {
                     small.open(screen);
                     small.write(screen.word() + suffix);
                 }
@@ -176,6 +177,8 @@ class PicturesWindowTest {
                         .toList();
             });
             assertEquals(List.of(), outside, file);
+            assertEquals(
+                    List.of(), WaitForAsyncUtils.waitForAsyncFx(30_000, () -> Windows.unreadableTexts(console)), file);
         }
 
         private boolean isCutOff(Node button) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveTiming;
@@ -22,6 +23,7 @@ import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Preflight;
@@ -49,8 +51,15 @@ final class JobOverview {
         return ranks;
     }
 
+    /**
+     * The facts from the checkpoint directory.
+     *
+     * @param handles returns the name that squeue shows for the id of a stored Slurm job
+     */
+    record Storage(List<JobRow> jobs, List<HomeJobs.Restart> restarts, UnaryOperator<String> handles) {}
+
     /** Asks {@code switchOff} last, so that its answer is as new as possible. */
-    HomeJobs of(Visibility view, List<JobRow> stored, HomeJobs.Traits traits, Supplier<SwitchOffAnswer> switchOff) {
+    HomeJobs of(Visibility view, Storage storage, HomeJobs.Traits traits, Supplier<SwitchOffAnswer> switchOff) {
         List<ProcessStatus> atHome = listing.managed().get().stream()
                 .filter(process -> process.residency() == Residency.AT_HOME)
                 .toList();
@@ -61,11 +70,11 @@ final class JobOverview {
                                 && row.processes().isEmpty()))
                 .toList();
         List<JobSnapshot> jobs = Stream.concat(
-                        Stream.concat(rows.stream().filter(row -> row.ended() == null), stored.stream()),
+                        Stream.concat(rows.stream().filter(row -> row.ended() == null), storage.jobs.stream()),
                         rows.reversed().stream()
                                 .filter(row -> row.ended() != null)
                                 .limit(MAX_ENDED))
-                .map(row -> snapshot(row, view))
+                .map(row -> snapshot(row, Job.title(handleOf(row, storage), row.name()), view))
                 .toList();
         Map<Integer, String> byPid = new HashMap<>();
         for (ProcessStatus process : atHome) {
@@ -74,7 +83,24 @@ final class JobOverview {
                 byPid.put(process.key().pid(), text);
             }
         }
-        return new HomeJobs(jobs, byPid, Optional.of(switchOff.get()), traits);
+        Map<String, String> kinds = new HashMap<>();
+        rows.stream()
+                .filter(row -> view.reader().seesArgumentsOf(row.uid()))
+                .forEach(row -> obstacles.kindOf(row.id()).ifPresent(kind -> kinds.put(row.id(), kind.word())));
+        return new HomeJobs(jobs, byPid, Optional.of(switchOff.get()), traits, kinds, storage.restarts);
+    }
+
+    /** Returns the id of a Slurm job as squeue shows it, such as {@code 20_1}; empty for other jobs. */
+    private static String handleOf(JobRow row, Storage storage) {
+        if (row.slurm() == null) {
+            return "";
+        }
+        if (row.stored() != null) {
+            return storage.handles.apply(row.slurm().id());
+        }
+        Map<String, String> variables = row.isLiving() ? ProcFs.environment(row.pid()) : Map.of();
+        String task = variables.get("SLURM_ARRAY_JOB_ID") + "_" + variables.get("SLURM_ARRAY_TASK_ID");
+        return task.matches("\\d{1,10}_\\d{1,10}") ? task : row.slurm().id();
     }
 
     private Map<String, Supplier<List<Reason>>> examinations(List<ProcessStatus> atHome) {
@@ -101,16 +127,20 @@ final class JobOverview {
         return text.isEmpty() || view.reader().seesArgumentsOf(uid) ? text : HIDDEN;
     }
 
-    private JobSnapshot snapshot(JobRow row, Visibility view) {
+    private JobSnapshot snapshot(JobRow row, String title, Visibility view) {
         return new JobSnapshot(
                 new JobKey(row.id(), listing.self(), row.pid()),
-                row.title(),
+                title,
                 row.state(),
                 row.user(),
                 row.command(),
                 row.processes().stream()
                         .map(member -> new JobSnapshot.Member(
-                                member.pid(), member.node(), member.command(), ranks.of(member.pid())))
+                                member.pid(),
+                                member.node(),
+                                member.command(),
+                                ranks.of(member.pid()),
+                                ranks.usesDicom(member.pid())))
                         .toList(),
                 Instant.parse(row.started()),
                 Optional.ofNullable(row.ended())

@@ -74,7 +74,10 @@ record JobRequests(
                         id,
                         overview.of(
                                 viewOf(caller),
-                                stored.rowsOf(storeWatch.forConsoles(), viewOf(caller)),
+                                new JobOverview.Storage(
+                                        stored.rowsOf(storeWatch.forConsoles(), viewOf(caller)),
+                                        storeWatch.restartsFor(viewOf(caller)),
+                                        stored.slurm()::handleOf),
                                 traits(),
                                 drain::switchOffAnswer));
             case JobRequest.SurveySlurm r -> forConsole(id, parts.slurm().overview(viewOf(caller), r.node()));

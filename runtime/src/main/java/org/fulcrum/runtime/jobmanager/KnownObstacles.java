@@ -3,6 +3,7 @@ package org.fulcrum.runtime.jobmanager;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -10,6 +11,7 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.move.rules.Finding;
 
 /**
@@ -25,7 +27,7 @@ final class KnownObstacles {
     /** An examination in the background also meets these states of a process. */
     private static final Set<String> PASSING = Set.of(Finding.ENDED.code(), Finding.TRACED.code());
 
-    private record Result(String text, List<String> warnings, long atNanos) {}
+    private record Result(String text, Optional<ObstacleKind> kind, List<String> warnings, long atNanos) {}
 
     private final Map<String, Result> results = new ConcurrentHashMap<>();
     private final ReentrantLock updating = new ReentrantLock();
@@ -65,17 +67,22 @@ final class KnownObstacles {
                 .filter(Jobs::warnsOfDifference)
                 .map(reason -> PlainText.shortened(reason.text(), MAX_CHARS))
                 .toList();
-        return new Result(text(reasons), warnings, now);
-    }
-
-    private static String text(List<Reason> reasons) {
-        return reasons.stream()
+        Optional<Reason> blocker = reasons.stream()
                 .filter(reason -> reason.severity() == Reason.Severity.BLOCKER
                         && !JobMover.isPassing(reason)
                         && !PASSING.contains(reason.code()))
-                .map(reason -> PlainText.shortened(reason.text(), MAX_CHARS))
-                .findFirst()
-                .orElse("");
+                .findFirst();
+        return new Result(
+                blocker.map(reason -> PlainText.shortened(reason.text(), MAX_CHARS))
+                        .orElse(""),
+                blocker.flatMap(ObstacleKind::of),
+                warnings,
+                now);
+    }
+
+    /** Returns the kind of a subject's first obstacle. */
+    Optional<ObstacleKind> kindOf(String subject) {
+        return Optional.ofNullable(results.get(subject)).flatMap(Result::kind);
     }
 
     /** Returns the first obstacle of a subject; empty if none is known. */

@@ -11,7 +11,9 @@ final class Ranks {
     private static final List<String> VARIABLES = List.of("OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK");
     private static final int MAX_PROCESSES = 16_384;
 
-    private final Map<ProcessId, Integer> known = new ConcurrentHashMap<>();
+    private final Map<ProcessId, Rank> known = new ConcurrentHashMap<>();
+
+    private record Rank(int number, boolean usesDicom) {}
 
     /**
      * Returns the rank of a process; -1 if it has none. The answer -1 is never stored, because the process may get its
@@ -19,18 +21,27 @@ final class Ranks {
      */
     int of(int pid) {
         ProcessId process = ProcessId.of(pid);
-        Integer stored = known.get(process);
+        Rank stored = known.get(process);
         if (stored != null) {
-            return stored;
+            return stored.number;
         }
-        int rank = inEnvironment(ProcFs.environment(pid));
+        Map<String, String> environment = ProcFs.environment(pid);
+        int rank = inEnvironment(environment);
         if (rank >= 0) {
             if (known.size() >= MAX_PROCESSES) {
                 known.keySet().removeIf(other -> !other.isAlive());
             }
-            known.put(process, rank);
+            known.put(
+                    process,
+                    new Rank(rank, environment.getOrDefault("OMPI_MCA_btl", "").startsWith("dicom")));
         }
         return rank;
+    }
+
+    /** Returns whether Open MPI sends the messages of a rank through DiCOM. Call {@link #of} first. */
+    boolean usesDicom(int pid) {
+        Rank stored = known.get(ProcessId.of(pid));
+        return stored != null && stored.usesDicom;
     }
 
     private static int inEnvironment(Map<String, String> environment) {

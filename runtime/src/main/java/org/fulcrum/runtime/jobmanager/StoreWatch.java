@@ -2,6 +2,7 @@ package org.fulcrum.runtime.jobmanager;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.core.residency.LeaseExpiry;
 import org.fulcrum.runtime.job.store.StoreEntry;
@@ -29,6 +31,7 @@ import org.fulcrum.runtime.lifecycle.ports.SiteNodes;
 import org.fulcrum.runtime.lifecycle.rules.RestartRule;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.slurm.requeue.StoredSlurmJobs;
@@ -69,11 +72,14 @@ public final class StoreWatch {
     private long sweptNanos;
     private volatile Listing latest;
     private volatile List<StoreEntry> forConsoles = List.of();
+    private volatile List<DueRestart> restarts = List.of();
     private volatile boolean isWanted = true;
     private volatile String lastFailure = "";
     private long lastWorkNanos;
     private long listedCopyChanges;
     private long idlePauseNanos;
+
+    private record DueRestart(int uid, HomeJobs.Restart restart) {}
 
     /** The stored jobs by their ids, with the times at which they were stored. */
     private record Listing(Map<String, Long> millisByJob, long atNanos) {}
@@ -122,6 +128,14 @@ public final class StoreWatch {
     /** Returns the stored jobs of the latest listing, if this node is the first one. Does not wait. */
     List<StoreEntry> forConsoles() {
         return forConsoles;
+    }
+
+    /** Returns the protected jobs of absent nodes that a reader may see, if this node is the first one. */
+    List<HomeJobs.Restart> restartsFor(Visibility view) {
+        return restarts.stream()
+                .filter(due -> view.seesProgramsOf(due.uid))
+                .map(DueRestart::restart)
+                .toList();
     }
 
     /** Returns the number of stored jobs in the latest listing. */
@@ -212,6 +226,7 @@ public final class StoreWatch {
                 stored.stream().collect(Collectors.toMap(StoreEntry::jobId, StoredJobs::storedMillis, Math::min)),
                 clock.nanos());
         forConsoles = isFirst ? stored : List.of();
+        restarts = isFirst ? restartsIn(entries) : List.of();
         reportImages(startNanos / 1_000_000);
         reported.retainAll(latest.millisByJob.keySet());
         if (isFirst) {
@@ -260,6 +275,23 @@ public final class StoreWatch {
             }
         }
         return hasExpired;
+    }
+
+    private List<DueRestart> restartsIn(List<StoreEntry> entries) {
+        Set<String> present = Set.copyOf(ports.site().storingNodes());
+        Instant now = Instant.ofEpochMilli(clock.epochMillis());
+        return entries.stream()
+                .filter(entry -> entry.isCheckpoint()
+                        && entry.lease()
+                                .filter(lease -> lease.expires() && !present.contains(lease.node()))
+                                .isPresent())
+                .map(entry -> new DueRestart(
+                        entry.user().uid(),
+                        new HomeJobs.Restart(
+                                entry.jobId(),
+                                Instant.ofEpochMilli(StoredJobs.storedMillis(entry)),
+                                now.plus(leases.timeToEnd(entry.name(), clock.nanos())))))
+                .toList();
     }
 
     private Optional<ListedCheckpoint> checkpointIn(StoreEntry entry, long startNanos) {

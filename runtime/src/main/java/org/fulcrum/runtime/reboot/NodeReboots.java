@@ -65,7 +65,8 @@ public final class NodeReboots implements AutoCloseable {
                                             Instant.ofEpochMilli(node.sinceMillis()),
                                             node.detail()))
                                     .toList(),
-                            plan.warnings());
+                            plan.warnings(),
+                            plan.atOnce());
         }
     }
 

@@ -13,6 +13,11 @@ public final class ReasonText {
 
     private ReasonText() {}
 
+    /** Returns only the cause of a move, without the figures that follow it. */
+    public static String headline(String reason) {
+        return of(reason.split(": ", 2)[0]);
+    }
+
     /** Returns a reason without the terms of the balancing model. Unknown reasons stay as they are. */
     public static String of(String reason) {
         String text = COST.matcher(reason).replaceAll("");

@@ -14,7 +14,6 @@ import org.kordamp.ikonli.javafx.FontIcon;
  * takes processes.
  */
 public final class AvailabilityBadge extends Label {
-    private static final PseudoClass DRAINING = PseudoClass.getPseudoClass("draining");
     private static final PseudoClass DRAINED = PseudoClass.getPseudoClass("drained");
 
     private final FontIcon icon = new FontIcon(Feather.LOCK);
@@ -42,7 +41,6 @@ public final class AvailabilityBadge extends Label {
                 });
         tooltip.setText(PlainText.of(availability.describe()));
         setAccessibleText(PlainText.of(availability.describe()));
-        pseudoClassStateChanged(DRAINING, availability.state() == NodeAvailability.State.DRAINING);
         pseudoClassStateChanged(DRAINED, canSwitchOff && availability.state() == NodeAvailability.State.DRAINED);
     }
 }

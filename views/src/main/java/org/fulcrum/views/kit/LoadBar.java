@@ -53,11 +53,10 @@ public final class LoadBar extends Region {
     }
 
     /**
-     * Creates a bar for the wanted processors per processor. The bar is full at 2, and has a mark where crowding
-     * begins.
+     * Creates a bar for the wanted processors per processor. The bar is full at 1, and turns red when programs wait.
      */
     public static LoadBar forLoad() {
-        return new LoadBar(2, BUSY, CROWDED);
+        return new LoadBar(1, BUSY, CROWDED);
     }
 
     /** Creates a bar for the used fraction, 0 to 1, of a resource that must not run out, such as memory. */

@@ -29,8 +29,16 @@ public final class SignalMenu extends MenuButton {
             this.effect = effect;
         }
 
-        /** Sends this signal to all parts of a job, and shows a notice with the result. */
+        /** Asks the user, sends this signal to all parts of a job, and shows a notice with the result. */
         public void send(JobEntry job, Jobs jobs, Notice.Board notices, Executor fxThread) {
+            notices.ask(new Notice.Question(
+                    "Send " + this + " to " + job.wholeName() + "?",
+                    "The job ends" + (this == KILL ? "" : ", unless it handles this signal")
+                            + ". Undo cannot take that back.",
+                    new Notice.Action("Send " + this, () -> sendNow(job, jobs, notices, fxThread))));
+        }
+
+        private void sendNow(JobEntry job, Jobs jobs, Notice.Board notices, Executor fxThread) {
             Answer.deliver(
                     jobs.send(new JobOrder.Signal(job.wholeKey(), job.hasParts(), number)),
                     fxThread,

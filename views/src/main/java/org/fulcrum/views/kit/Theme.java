@@ -34,7 +34,8 @@ public enum Theme {
                         sheet("overview.css"),
                         sheet("screens.css"),
                         sheet("panes.css"),
-                        sheet("maintenance.css"));
+                        sheet("maintenance.css"),
+                        sheet("tasks.css"));
     }
 
     /** Returns the other theme. */

@@ -174,6 +174,11 @@ public final class MaintenancePane {
         }
     }
 
+    /** Asks the user, and then stops the rolling reboot after the present nodes. */
+    public void stopReboot() {
+        reboots.askAndStop();
+    }
+
     /** Orders a node to take programs again. */
     public void acceptProcesses(String node) {
         drains.acceptProcesses(node);

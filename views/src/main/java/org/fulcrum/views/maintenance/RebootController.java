@@ -17,9 +17,11 @@ import org.fulcrum.views.plan.PlanController;
 /** Asks the nodes for the plans and the progress of a rolling reboot, and sends the user's orders. */
 final class RebootController extends PlanController {
     private static final long POLL_MILLIS = 700;
+    private static final String STOPS = "The rolling reboot stops after the present nodes.";
 
     private final Operator operator;
     private final RebootModel model;
+    private final Notice.Board notices;
     private final Executor fxThread;
     private final LongSupplier clockMillis;
 
@@ -33,6 +35,7 @@ final class RebootController extends PlanController {
         super(model, notices, fxThread);
         this.operator = operator;
         this.model = model;
+        this.notices = notices;
         this.fxThread = fxThread;
         this.clockMillis = clockMillis;
     }
@@ -138,8 +141,10 @@ final class RebootController extends PlanController {
             orderForSubject(subject -> sendOrder(
                     subject,
                     operator.reboots().order(order(atOnce, reason)),
-                    progress ->
-                            showSuccess(subject, () -> model.orderSucceeded(progress), "The rolling reboot has begun."),
+                    progress -> {
+                        model.orderSucceeded(progress);
+                        closeAfterSuccess(subject, "The rolling reboot has begun. The overview shows it under Tasks.");
+                    },
                     why -> "The rolling reboot has not begun: " + why));
         }
     }
@@ -149,11 +154,22 @@ final class RebootController extends PlanController {
         orderForSubject(subject -> sendOrder(
                 subject,
                 operator.reboots().cancel(),
-                progress -> showSuccess(
-                        subject,
-                        () -> model.orderSucceeded(progress),
-                        "The rolling reboot stops after the present nodes."),
+                progress -> showSuccess(subject, () -> model.orderSucceeded(progress), STOPS),
                 why -> "The rolling reboot was not stopped: " + why));
+    }
+
+    /** Does the same while the pane is closed. */
+    void askAndStop() {
+        notices.ask(new Notice.Question(
+                "Stop the rolling reboot?",
+                "The nodes in progress finish. The others are not rebooted, and need a new order.",
+                new Notice.Action(
+                        "Stop it",
+                        () -> sendOrder(
+                                "",
+                                operator.reboots().cancel(),
+                                _ -> notices.show(Notice.of(Notice.Tone.SUCCESS, STOPS)),
+                                why -> "The rolling reboot was not stopped: " + why))));
     }
 
     @Override

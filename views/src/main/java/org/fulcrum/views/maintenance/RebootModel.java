@@ -1,6 +1,5 @@
 package org.fulcrum.views.maintenance;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -19,7 +18,10 @@ import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.member.socket.VerbHandler.Progress;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobEntry;
+import org.fulcrum.views.kit.data.RebootTimeline;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.plan.PlanModel;
 
@@ -185,9 +187,19 @@ final class RebootModel extends PlanModel {
         SnapshotIndex cluster = index().orElse(null);
         Map<String, Long> counts = new TreeMap<>();
         if (cluster != null && stage() == Stage.PLANNING) {
-            plans.forEach((node, plan) -> counts.put(
-                    node,
-                    plan.jobs().stream().filter(SwitchOffPlan.Step::lacksRoom).count()));
+            // A multi-node job counts only at its first node.
+            Set<String> counted = new HashSet<>();
+            new TreeMap<>(plans)
+                    .forEach((node, plan) -> counts.put(
+                            node,
+                            plan.jobs().stream()
+                                    .filter(SwitchOffPlan.Step::lacksRoom)
+                                    .map(step -> cluster.jobs()
+                                            .job(step.id())
+                                            .map(JobEntry::wholeId)
+                                            .orElse(step.id()))
+                                    .filter(counted::add)
+                                    .count()));
         } else if (cluster != null) {
             needs.forEach((node, own) ->
                     counts.put(node, RoomOffer.count(cluster, node, own, Optional.ofNullable(plans.get(node)))));
@@ -267,16 +279,9 @@ final class RebootModel extends PlanModel {
     }
 
     private String expectedEnd() {
-        Instant now = snapshot().map(ClusterSnapshot::takenAt).orElse(Instant.EPOCH);
-        if (reboot.count(RebootStage.BLOCKED) > 0) {
-            return "The end depends on a job that cannot leave.";
-        }
-        return reboot.expectedEnd()
-                .map(end -> end.isAfter(now)
-                        ? "Expected end: " + Formats.timeOfDay(end, zone) + ", in about "
-                                + Formats.age(Duration.between(now, end).toMillis()) + "."
-                        : "The present node takes longer than the earlier ones.")
-                .orElse(reboot.count(RebootStage.DONE) == 0 ? "The first node shows how long it will take." : "");
+        return index().map(cluster -> RebootTimeline.of(reboot, cluster)
+                        .describeEnd(cluster.snapshot().takenAt(), zone))
+                .orElse("");
     }
 
     /** Returns who has ordered the reboot, and why. */

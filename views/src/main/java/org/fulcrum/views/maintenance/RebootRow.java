@@ -3,6 +3,7 @@ package org.fulcrum.views.maintenance;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.views.kit.data.NodeWords;
+import org.fulcrum.views.kit.data.RebootTimeline;
 
 /**
  * A node of a rolling reboot, or one of its jobs.
@@ -21,19 +22,7 @@ record RebootRow(String key, boolean isNode, String name, String text, State sta
     }
 
     static RebootRow of(RebootProgress.Node node, boolean listsJobs) {
-        String step = switch (node.stage()) {
-            case WAITING -> "waits for its turn";
-            case CLOSING -> "1 of 4: closes";
-            case EMPTYING -> "1 of 4: its jobs leave";
-            case BLOCKED -> "1 of 4: a job cannot leave";
-            case REBOOTING -> "2 of 4: reboots";
-            case CHECKING -> "3 of 4: checks its health";
-            case OPENING -> "4 of 4: opens";
-            case DONE -> "done";
-            case REOPENING -> "opens without a reboot";
-            case SKIPPED -> "not rebooted";
-            case FAILED -> "failed";
-        };
+        String step = RebootTimeline.step(node.stage());
         State state = switch (node.stage()) {
             case WAITING, SKIPPED -> State.WAITING;
             case BLOCKED -> State.OBSTACLE;

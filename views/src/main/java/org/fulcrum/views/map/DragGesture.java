@@ -17,6 +17,7 @@ import org.fulcrum.views.map.cards.JobChip;
 import org.fulcrum.views.map.cards.ProcessChip;
 import org.fulcrum.views.map.cards.Viewport;
 import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapDrag;
 import org.fulcrum.views.map.model.MapModel;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +104,7 @@ final class DragGesture {
     /** Finds the node under the pointer again. Called after the pointer has moved or the map has scrolled. */
     void updateTarget() {
         Point2D at = pointer;
-        MapModel.Drag drag = model.drag().orElse(null);
+        MapDrag drag = model.drag().orElse(null);
         if (at != null && drag != null) {
             Optional<String> node = nodeAt.apply(at);
             if (!node.equals(drag.over())) {

@@ -6,7 +6,7 @@ import javafx.geometry.Bounds;
 import javafx.scene.layout.Pane;
 import org.fulcrum.views.map.cards.NodeCard;
 import org.fulcrum.views.map.cards.VerdictPanel;
-import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MapDrag;
 import org.fulcrum.views.map.model.Preflight;
 import org.fulcrum.views.map.model.PreflightText;
 
@@ -24,13 +24,13 @@ final class HoverVerdict {
     }
 
     /** Updates the panel. {@code sceneBounds} returns the place of a node in the scene. */
-    void show(Optional<MapModel.Drag> drag, Function<String, Optional<Bounds>> sceneBounds) {
-        Optional<String> node = drag.flatMap(MapModel.Drag::over);
+    void show(Optional<MapDrag> drag, long waitingJobs, Function<String, Optional<Bounds>> sceneBounds) {
+        Optional<String> node = drag.flatMap(MapDrag::over);
         Optional<Bounds> target = node.flatMap(sceneBounds);
-        Optional<Preflight> result = drag.flatMap(MapModel.Drag::preflight);
+        Optional<Preflight> result = drag.flatMap(MapDrag::preflight);
         panel.setVisible(target.isPresent() && result.isPresent());
         if (node.isPresent() && target.isPresent() && result.isPresent()) {
-            panel.show(result.get(), node.get(), PreflightText.effect(drag.orElseThrow(), node.get()));
+            panel.show(result.get(), node.get(), PreflightText.effect(drag.orElseThrow(), node.get(), waitingJobs));
             place(overlay.sceneToLocal(target.get()));
         }
     }

@@ -31,6 +31,8 @@ final class JobMenu extends MapMenu<JobChip> {
     void addTo(JobChip chip) {
         super.addTo(chip);
         chip.onCancel(() -> moves.cancelJob(chip.jobId()));
+        List.of(chip.hoverProperty(), chip.focusVisibleProperty())
+                .forEach(state -> state.subscribe((_, isThere) -> model.pointAt(chip.jobId(), isThere)));
         chip.addEventHandler(MouseEvent.MOUSE_CLICKED, event -> {
             if (event.getButton() == MouseButton.PRIMARY
                     && event.isStillSincePress()
@@ -108,6 +110,9 @@ final class JobMenu extends MapMenu<JobChip> {
                                 .accept(job.processes().stream()
                                         .map(ProcessSnapshot::key)
                                         .toList()))));
+        if (job.job().checkpoints().isPresent()) {
+            items.add(item("job-checkpoint", "Checkpoint now", KeyCode.K, () -> moves.checkpoint(id)));
+        }
         if (model.shown().filter(cluster -> cluster.jobs().canStore()).isPresent()) {
             items.add(item(
                     "job-store",

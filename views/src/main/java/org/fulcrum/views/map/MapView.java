@@ -46,8 +46,10 @@ import org.fulcrum.views.map.cards.ProcessChip;
 import org.fulcrum.views.map.cards.SiteLane;
 import org.fulcrum.views.map.cards.TileGrid;
 import org.fulcrum.views.map.cards.Viewport;
+import org.fulcrum.views.map.model.MapCard;
 import org.fulcrum.views.map.model.MapCommands;
 import org.fulcrum.views.map.model.MapController;
+import org.fulcrum.views.map.model.MapLane;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.Zoom;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,7 @@ public final class MapView extends StackPane {
     private static final PseudoClass FITS = PseudoClass.getPseudoClass("fits");
     private static final PseudoClass PAST = PseudoClass.getPseudoClass("past");
     private static final double PADDING = CardLayout.GAP;
+    private static final double SCROLL_BAR_WIDTH = 16;
     private static final int MAX_LOOSE_CHIPS = 8;
     private static final double SELECTED_CARD_WIDTH = 340;
 
@@ -73,6 +76,7 @@ public final class MapView extends StackPane {
     private final ScrollPane scroll = new ScrollPane(content);
     private final StackPane selectedCard = new StackPane();
     private final Pane overlay = new Pane();
+    private final MapLines lines = new MapLines(this::sceneBounds);
     private final Viewport viewport = new Viewport(scroll, content);
     private final HoverVerdict verdict = new HoverVerdict(overlay);
     private final TileChoice tileChoice = new TileChoice();
@@ -92,6 +96,8 @@ public final class MapView extends StackPane {
     private final LaneMenu siteMenu;
     private String selectedNode = "";
     private boolean rendering;
+    private double minRoom = Double.MAX_VALUE;
+    private int maxChips;
     private List<Object> layoutCause = List.of();
     private CardLayout layout = CardLayout.of(List.of(), 0, 0, 0, false);
     private Runnable afterRender = () -> {};
@@ -126,7 +132,7 @@ public final class MapView extends StackPane {
         pastBanner.setMouseTransparent(true);
         pastBanner.setVisible(false);
         StackPane.setAlignment(pastBanner, Pos.BOTTOM_CENTER);
-        getChildren().addAll(scroll, selectedCard, pastBanner, overlay);
+        getChildren().addAll(scroll, lines, selectedCard, pastBanner, overlay);
         addEventHandler(KeyEvent.KEY_PRESSED, this::clearSelectionOnEscape);
         ageTimer.setCycleCount(Animation.INDEFINITE);
         sceneProperty().addListener((observed, left, entered) -> sceneChanged(left, entered));
@@ -151,6 +157,12 @@ public final class MapView extends StackPane {
     /** Sets the listener that is called whenever the map has shown a change of its model. */
     public void onRender(Runnable listener) {
         afterRender = listener;
+    }
+
+    /** Sets the width that the map has beside the open side panel. The columns fit it, also while the map is wider. */
+    public void setMinRoom(double width) {
+        minRoom = width;
+        render();
     }
 
     /** Gives the keyboard focus to the first card or to the tiles. */
@@ -223,6 +235,7 @@ public final class MapView extends StackPane {
             updateLayout();
             pool.beginUpdate(
                     sinceSnapshotMillis(),
+                    layout.chipRows() * layout.chipColumns(),
                     model.zoom() != Zoom.CARDS
                             ? CardLayout.MAX_CHIP_ROWS
                             : layout.chipColumns()
@@ -231,7 +244,8 @@ public final class MapView extends StackPane {
             renderSelectedCard();
             showVisibleRows();
             tools.render();
-            verdict.show(model.drag(), this::sceneBounds);
+            lines.show(model);
+            verdict.show(model.drag(), model.waitingJobs(), this::sceneBounds);
             gesture.render();
             openJob.render();
             shelf.render();
@@ -246,20 +260,24 @@ public final class MapView extends StackPane {
         }
     }
 
-    /** Under the pointer, only another width or other nodes change the layout. */
+    /** Under the pointer, only another width, other nodes, or a card that overflows change the layout. */
     private void updateLayout() {
         List<Integer> sizes =
                 model.lanes().stream().map(lane -> lane.cards().size()).toList();
+        boolean isSmall = model.cards().size() <= Zoom.MAX_CARDS;
+        int chips = isSmall && model.drag().isEmpty() ? pool.maxChipsOfACard() : 0;
+        maxChips = model.hasFirstReports() && model.drag().isEmpty() ? chips : Math.max(maxChips, chips);
         List<Object> cause = List.of(sizes, content.getWidth());
-        if (!model.isHeld() || !cause.equals(layoutCause)) {
+        if (!model.isHeld() || !cause.equals(layoutCause) || chips > layout.chipRows() * layout.chipColumns()) {
             layoutCause = cause;
-            layout = CardLayout.of(
+            CardLayout full = CardLayout.of(
                     sizes,
-                    content.getWidth() - 2 * PADDING,
+                    Math.min(content.getWidth(), minRoom - SCROLL_BAR_WIDTH) - 2 * PADDING,
                     scroll.getHeight() - 2 * PADDING,
                     NodeCard.frameHeight(
                             model.cards().stream().anyMatch(card -> card.slurm().isPresent())),
                     model.hasFixedCards());
+            layout = isSmall ? full.forChips(maxChips) : full;
         }
     }
 
@@ -274,7 +292,7 @@ public final class MapView extends StackPane {
 
     private List<Node> sections() {
         List<Node> sections = new ArrayList<>();
-        for (MapModel.Lane lane : model.lanes()) {
+        for (MapLane lane : model.lanes()) {
             SiteLane siteLane = lanes.computeIfAbsent(lane.name(), name -> newLane(lane));
             siteLane.show(lane, model.zoom(), content.getWidth() - 2 * PADDING, layout);
             siteLane.updateAge(sinceSnapshotMillis());
@@ -295,7 +313,7 @@ public final class MapView extends StackPane {
 
     /** Among tiles, the card of the selected node floats in a corner, so that its programs can be dragged. */
     private void renderSelectedCard() {
-        Optional<MapModel.Card> card = model.zoom() == Zoom.CARDS ? Optional.empty() : model.card(selectedNode);
+        Optional<MapCard> card = model.zoom() == Zoom.CARDS ? Optional.empty() : model.card(selectedNode);
         selectedCard.setVisible(card.isPresent());
         ListSync.sync(
                 selectedCard.getChildren(), card.map(pool::control).stream().toList());
@@ -310,6 +328,7 @@ public final class MapView extends StackPane {
     private void scrolled() {
         if (getScene() != null && !rendering) {
             showVisibleRows();
+            lines.show(model);
             gesture.updateTarget();
         }
     }
@@ -363,7 +382,7 @@ public final class MapView extends StackPane {
         }
     }
 
-    private SiteLane newLane(MapModel.Lane lane) {
+    private SiteLane newLane(MapLane lane) {
         Optional<LaneHeader> header = lane.site().map(site -> new LaneHeader(site.name()));
         header.ifPresent(siteMenu::addTo);
         header.ifPresent(this::revealOnFocus);
@@ -408,7 +427,7 @@ public final class MapView extends StackPane {
     }
 
     private JobChip newStoredChip(JobKey job) {
-        JobChip chip = new JobChip(job, palette);
+        JobChip chip = new JobChip(job);
         gesture.makeDraggable(chip);
         jobMenu.addTo(chip);
         return chip;

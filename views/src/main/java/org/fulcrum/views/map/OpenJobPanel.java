@@ -26,6 +26,7 @@ import org.fulcrum.views.kit.table.ListSync;
 import org.fulcrum.views.map.cards.Chip;
 import org.fulcrum.views.map.cards.ProcessChip;
 import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.RankPlaces;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
@@ -41,6 +42,7 @@ final class OpenJobPanel extends VBox {
     private final Label title = Controls.label("section-title");
     private final Label facts = Controls.paragraph("open-job-facts", "caption");
     private final Label parts = Controls.paragraph("open-job-parts", "caption");
+    private final Label ranks = Controls.paragraph("open-job-ranks", "caption");
     private final VBox list = new VBox(CHIP_GAP);
     private final ScrollPane scroll = new ScrollPane(list);
     private final Hyperlink page = new Hyperlink();
@@ -53,7 +55,7 @@ final class OpenJobPanel extends VBox {
         getStyleClass().add("open-job");
         setVisible(false);
         setMinHeight(USE_PREF_SIZE);
-        Controls.collapseWhenHidden(this, parts);
+        Controls.collapseWhenHidden(this, parts, ranks);
         Button close = Controls.iconButton("open-job-close", new FontIcon(Feather.X), "Close the job");
         close.setOnAction(event -> model.openJob().ifPresent(job -> model.toggleJob(job.id())));
         page.setId("open-job-page");
@@ -62,7 +64,7 @@ final class OpenJobPanel extends VBox {
         scroll.setHbarPolicy(ScrollPane.ScrollBarPolicy.NEVER);
         scroll.setFocusTraversable(false);
         list.setOnMousePressed(MouseEvent::consume); // otherwise the scroll pane takes the focus from the chip
-        getChildren().addAll(Controls.row(title, Controls.space(), close), facts, parts, scroll, page);
+        getChildren().addAll(Controls.row(title, Controls.space(), close), facts, parts, ranks, scroll, page);
     }
 
     void render() {
@@ -78,8 +80,13 @@ final class OpenJobPanel extends VBox {
     /** Shows the texts, and returns the processes that get chips. */
     private List<ProcessSnapshot> show(JobEntry job) {
         JobIndex jobs = model.shown().orElseThrow().jobs();
+        JobEntry whole = jobs.whole(job);
         int unlisted =
-                job.job().members().size() - Math.min(MAX_CHIPS, job.processes().size());
+                whole.wholeMemberCount() - Math.min(MAX_CHIPS, whole.processes().size());
+        Optional<RankPlaces> places =
+                RankPlaces.of(job, model.shown().orElseThrow().snapshot());
+        ranks.setText(places.map(RankPlaces::describe).orElse(""));
+        ranks.setVisible(places.isPresent());
         title.setText(job.nameWithPart());
         parts.setText(job.describeParts());
         parts.setVisible(job.hasParts());
@@ -92,7 +99,7 @@ final class OpenJobPanel extends VBox {
                                 ? ""
                                 : ". Cannot migrate: " + NodeWords.of(job.job().obstacle())));
         page.setText(unlisted > 0 ? "and " + unlisted + " more on its page" : "Page of the job");
-        return job.processes().stream()
+        return whole.processes().stream()
                 .sorted(Comparator.comparingInt((ProcessSnapshot process) -> jobs.rank(process.key()))
                         .thenComparing(ProcessSnapshot::key))
                 .limit(MAX_CHIPS)

@@ -24,6 +24,7 @@ import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.table.ListSync;
 import org.fulcrum.views.map.cards.JobChip;
+import org.fulcrum.views.map.model.MapDrag;
 import org.fulcrum.views.map.model.MapModel;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
@@ -96,10 +97,7 @@ public final class StoredShelf extends VBox {
     }
 
     private boolean isInviting() {
-        return model.drag()
-                .flatMap(MapModel.Drag::job)
-                .filter(job -> !job.isStored())
-                .isPresent();
+        return model.drag().flatMap(MapDrag::job).filter(job -> !job.isStored()).isPresent();
     }
 
     void render() {
@@ -117,8 +115,7 @@ public final class StoredShelf extends VBox {
         more.setText("and " + (jobs.size() - MAX_CHIPS) + " more");
         pseudoClassStateChanged(FOLDED, isFolded);
         pseudoClassStateChanged(INVITING, isInviting());
-        pseudoClassStateChanged(
-                TARGET, model.drag().flatMap(MapModel.Drag::over).equals(Optional.of(MoveCost.STORAGE)));
+        pseudoClassStateChanged(TARGET, model.drag().flatMap(MapDrag::over).equals(Optional.of(MoveCost.STORAGE)));
         List<JobEntry> shown = jobs.stream().limit(MAX_CHIPS).toList();
         rows.keySet().retainAll(shown.stream().map(JobEntry::id).collect(Collectors.toSet()));
         ListSync.sync(list.getChildren(), shown.stream().map(this::row).toList());

@@ -3,7 +3,6 @@ package org.fulcrum.views.overview;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,20 +11,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.SiteSnapshot;
-import org.fulcrum.runtime.api.compat.ReasonMarks;
-import org.fulcrum.runtime.api.job.JobName;
 import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
@@ -33,10 +28,9 @@ import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.JobEntry;
-import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
-import org.fulcrum.views.kit.data.OutageText;
+import org.fulcrum.views.kit.data.ProtectionText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.model.Trouble;
 
@@ -46,14 +40,12 @@ final class Attention {
     static final int MAX_ROWS = 8;
 
     private static final int COMMAND_CHARACTERS = 24;
-    private static final int NAMED_PROGRAMS = 3;
 
     /** A handover usually waits for a few seconds. */
     private static final Duration LONG_HANDOVER = Duration.ofSeconds(15);
 
     private static final Duration LONG_WAIT_FOR_ROOM = Duration.ofMinutes(2);
 
-    private static final int REASON_CHARACTERS = 110;
     private static final double MILLIS_PER_SECOND = 1_000;
 
     /** The kinds of rows, in their order. */
@@ -64,7 +56,9 @@ final class Attention {
         REBOOT,
         MEMORY,
         HANDOVER,
+        BLOCKED,
         DRAIN,
+        UNPROTECTED,
         DRAINED,
         SITE,
         STORED,
@@ -76,17 +70,22 @@ final class Attention {
      *
      * @param kind kind of the row
      * @param subject node, site or program that the row is about; unique within a kind
-     * @param text what is wrong
+     * @param text what is wrong, in one short line
+     * @param details the whole causes, one per line; may be empty
      * @param action the row's button; does what the text says, even if the cluster has changed since
      * @param refusal why the role of the user forbids the action
      */
-    record Row(Kind kind, String subject, String text, Notice.Action action, Optional<String> refusal) {
+    record Row(Kind kind, String subject, String text, String details, Notice.Action action, Optional<String> refusal) {
         Row(Kind kind, String subject, String text, Notice.Action action) {
-            this(kind, subject, text, action, Optional.empty());
+            this(kind, subject, text, "", action, Optional.empty());
+        }
+
+        Row withDetails(String lines) {
+            return new Row(kind, subject, text, lines, action, refusal);
         }
 
         Row needing(Optional<String> cause) {
-            return new Row(kind, subject, text, action, cause);
+            return new Row(kind, subject, text, details, action, cause);
         }
 
         String id() {
@@ -94,7 +93,7 @@ final class Attention {
         }
     }
 
-    private static String idOf(Kind kind, String subject) {
+    static String idOf(Kind kind, String subject) {
         return "attention-" + kind.name().toLowerCase(Locale.ROOT) + "-" + subject.replace(':', '-');
     }
 
@@ -126,17 +125,7 @@ final class Attention {
         Map<String, Supplier<Row>> all = new LinkedHashMap<>();
         Access access = cluster.access();
         List<NodeSnapshot> nodes = cluster.presentNodes();
-        Map<String, List<ProcessKey>> lostWith = new TreeMap<>(NameOrder.INSTANCE);
-        cluster.lostPrograms()
-                .forEach((key, node) -> lostWith.computeIfAbsent(node, name -> new ArrayList<>())
-                        .add(key));
-        lostWith.forEach((node, keys) -> all.put(idOf(Kind.LOST, node), () -> lost(cluster, node, keys)));
-        cluster.snapshot().losses().stream()
-                .filter(loss -> !loss.back())
-                .sorted(Comparator.comparing(NodeLoss::silent))
-                .forEach(loss -> all.put(
-                        idOf(loss.silent() ? Kind.SILENT : Kind.DEAD, loss.node()),
-                        () -> down(loss).needing(loss.silent() ? Optional.empty() : access.refusalForNodes())));
+        new OutageRows(cluster, commands, zone).addTo(all);
         nodes.stream()
                 .filter(node -> Trouble.of(node, Optional.empty()) == Trouble.SILENT)
                 .forEach(node -> all.put(idOf(Kind.SILENT, node.name()), () -> silent(node)));
@@ -153,15 +142,10 @@ final class Attention {
         cluster.jobs().all().stream()
                 .filter(job -> waitsLong(job, cluster.snapshot().takenAt()))
                 .forEach(job -> all.put(idOf(Kind.HANDOVER, job.id()), () -> waiting(job, cluster)));
-        nodes.stream()
-                .filter(node -> node.availability().state() == NodeAvailability.State.DRAINING
-                        && !node.availability().stuck().isEmpty())
-                .forEach(node -> all.put(idOf(Kind.DRAIN, node.name()), () -> stuckDrain(node, cluster)));
-        nodes.stream()
-                .filter(node -> node.availability().state() == NodeAvailability.State.DRAINED
-                        && cluster.rebootStage(node.name()).isEmpty())
-                .forEach(node -> all.put(
-                        idOf(Kind.DRAINED, node.name()), () -> drained(node).needing(access.refusalForNodes())));
+        new DrainRows(cluster, commands).addTo(all);
+        if (!cluster.jobs().withFailedCheckpoints().isEmpty()) {
+            all.put(idOf(Kind.UNPROTECTED, "jobs"), () -> unprotected(cluster));
+        }
         cluster.snapshot().sites().stream()
                 .filter(Attention::isSilent)
                 .forEach(site ->
@@ -194,13 +178,27 @@ final class Attention {
 
     private Row failedReboot(RebootProgress.Node node) {
         return new Row(
-                Kind.REBOOT,
-                node.name(),
-                "The rolling reboot has stopped at " + node.name()
-                        + (node.detail().isEmpty()
-                                ? ""
-                                : ": " + PlainText.shortened(PlainText.of(node.detail()), REASON_CHARACTERS)),
-                new Notice.Action("Show", () -> commands.maintain(List.of())));
+                        Kind.REBOOT,
+                        node.name(),
+                        "The reboot of " + node.name() + " has failed",
+                        new Notice.Action("Show", () -> commands.maintain(List.of())))
+                .withDetails(NodeWords.of(node.detail()));
+    }
+
+    private Row unprotected(SnapshotIndex cluster) {
+        List<JobEntry> jobs = cluster.jobs().withFailedCheckpoints();
+        return new Row(
+                        Kind.UNPROTECTED,
+                        "jobs",
+                        "The checkpoints of " + Formats.quantity(jobs.size(), "job") + " fail",
+                        new Notice.Action(
+                                "Show", () -> commands.showJob(jobs.getFirst().id())))
+                .withDetails(jobs.stream()
+                        .map(job -> job.wholeName() + ": "
+                                + ProtectionText.of(
+                                        job.job().checkpoints().orElseThrow(),
+                                        cluster.snapshot().takenAt()))
+                        .collect(Collectors.joining("\n")));
     }
 
     private static boolean waitsLong(JobEntry job, Instant now) {
@@ -214,12 +212,11 @@ final class Attention {
 
     private Row waiting(JobEntry job, SnapshotIndex cluster) {
         JobWait wait = job.job().waiting().orElseThrow();
-        String text = "For "
+        String text = job.shortName() + " has waited "
                 + Formats.age(Duration.between(wait.since(), cluster.snapshot().takenAt())
-                        .toMillis()) + ", " + job.shortName()
-                + (wait.isHandover() ? " has waited for Slurm: " : " has waited for room: ")
-                + PlainText.shortened(PlainText.of(wait.reason()), REASON_CHARACTERS);
-        return wait.isHandover()
+                        .toMillis())
+                + (wait.isHandover() ? " for Slurm" : " for room");
+        Row row = wait.isHandover()
                 ? new Row(
                                 Kind.HANDOVER,
                                 job.id(),
@@ -231,6 +228,7 @@ final class Attention {
                         job.id(),
                         text,
                         new Notice.Action("Show", () -> commands.maintain(List.of(job.home()))));
+        return row.withDetails(PlainText.of(wait.reason()));
     }
 
     private Row overdue(long jobs) {
@@ -240,56 +238,6 @@ final class Attention {
                 Formats.quantity(jobs, "job has", "jobs have") + " been stored for more than "
                         + Jobs.OVERDUE_AGE.toDays() + " days",
                 new Notice.Action("Show", commands::showStoredJobs));
-    }
-
-    private Row drained(NodeSnapshot node) {
-        return new Row(
-                Kind.DRAINED,
-                node.name(),
-                node.name() + " is drained, and takes no programs",
-                new Notice.Action("Open it", () -> commands.open(node.name())));
-    }
-
-    private Row lost(SnapshotIndex cluster, String node, List<ProcessKey> keys) {
-        List<OutageText.Unit> units = OutageText.units(
-                keys.stream()
-                        .sorted()
-                        .map(key -> lostProgram(cluster, node, key))
-                        .toList(),
-                node);
-        String text = OutageText.count(units, "was", "were") + " lost with " + node + ": "
-                + OutageText.names(units, NAMED_PROGRAMS);
-        Runnable show = cluster.loss(node).isPresent() ? () -> commands.showNode(node) : commands::showLostPrograms;
-        return new Row(Kind.LOST, node, text, new Notice.Action("Show", show));
-    }
-
-    private static NodeLoss.Program lostProgram(SnapshotIndex cluster, String node, ProcessKey key) {
-        Optional<ProcessSnapshot> process = cluster.snapshot().process(key);
-        return cluster.loss(node).stream()
-                .flatMap(loss -> loss.programs().stream())
-                .filter(program -> program.key().equals(key))
-                .findFirst()
-                .orElseGet(() -> new NodeLoss.Program(
-                        key,
-                        process.map(ProcessSnapshot::user).orElse(""),
-                        process.map(ProcessSnapshot::command).orElse(""),
-                        cluster.jobs()
-                                .of(key)
-                                .map(job -> new JobName(
-                                        job.id(), job.job().name(), job.job().command()))));
-    }
-
-    private Row down(NodeLoss loss) {
-        String text = loss.node() + " is " + loss.word() + "; last news " + Formats.time(loss.since(), zone)
-                + (loss.unreachable().isEmpty()
-                        ? ""
-                        : ". " + OutageText.count(OutageText.unreachable(loss), "is", "are")
-                                + " unreachable, and may still run");
-        if (loss.silent()) {
-            return new Row(
-                    Kind.SILENT, loss.node(), text, new Notice.Action("Show", () -> commands.showNode(loss.node())));
-        }
-        return new Row(Kind.DEAD, loss.node(), text, new Notice.Action("Dismiss", () -> commands.dismiss(loss.node())));
     }
 
     /** A node whose runtime hangs stays in the group for a while, and so does not count as dead. */
@@ -338,18 +286,6 @@ final class Attention {
         return command.isBlank()
                 ? key.toString()
                 : Formats.shortCommand(command.strip().split(" ", 2)[0], COMMAND_CHARACTERS);
-    }
-
-    private Row stuckDrain(NodeSnapshot node, SnapshotIndex cluster) {
-        String line = cluster.jobs()
-                .withNames(
-                        ReasonMarks.withoutRefusal(node.availability().stuck().getFirst()));
-        String reason = PlainText.shortened(NodeWords.of(line), REASON_CHARACTERS);
-        return new Row(
-                Kind.DRAIN,
-                node.name(),
-                "The drain of " + node.name() + " is stuck. " + reason,
-                new Notice.Action("Show", () -> commands.maintain(List.of(node.name()))));
     }
 
     private static boolean isSilent(SiteSnapshot site) {

@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
 import javafx.scene.control.Button;
 import javafx.scene.control.Hyperlink;
 import javafx.scene.control.Label;
 import javafx.scene.control.ScrollPane;
 import javafx.scene.control.Tooltip;
+import javafx.scene.input.Clipboard;
+import javafx.scene.input.DataFormat;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
@@ -27,7 +30,7 @@ import org.kordamp.ikonli.javafx.FontIcon;
  * whose cause has gone is then only disabled.
  */
 final class AttentionList extends VBox {
-    private static final double BUTTON_WIDTH = 60;
+    private static final PseudoClass HAS_DETAILS = PseudoClass.getPseudoClass("has-details");
 
     private final Label title = Controls.label("section-title", "Needs attention");
     private final Label allWell = new Label();
@@ -105,6 +108,7 @@ final class AttentionList extends VBox {
         RowView view = views.computeIfAbsent(row.id(), id -> new RowView(row));
         view.setDisable(false);
         view.text.setText(row.text());
+        view.showDetails(row.details());
         view.button.setText(row.action().label());
         view.button.setOnAction(event -> row.action().callback().run());
         view.button.setDisable(row.refusal().isPresent());
@@ -113,14 +117,18 @@ final class AttentionList extends VBox {
         return view;
     }
 
-    private static final class RowView extends HBox {
-        private final Label text = Controls.label("attention-text");
+    /** A click on the text, or Space, opens the details. */
+    private static final class RowView extends VBox {
+        private final Hyperlink text = new Hyperlink();
         private final Button button = new Button();
         private final Tooltip reason = Controls.tooltip("");
         private final Button acknowledge;
+        private final Label details = Controls.label("attention-details");
+        private final Hyperlink copy = new Hyperlink("Copy");
+        private final VBox opened = new VBox(2, details, copy);
 
         RowView(Attention.Row row) {
-            super(6);
+            super(4);
             acknowledge = Controls.iconButton(
                     "acknowledge-" + row.id(),
                     new FontIcon(Feather.CHECK),
@@ -129,14 +137,33 @@ final class AttentionList extends VBox {
             Tooltip.install(this, reason);
             setId(row.id());
             getStyleClass().addAll("attention-row", "kind-" + row.kind().name().toLowerCase(Locale.ROOT));
-            setAlignment(Pos.CENTER_LEFT);
+            text.getStyleClass().add("attention-text");
             text.setWrapText(true);
             text.setMinHeight(USE_PREF_SIZE);
             text.setMaxWidth(Double.MAX_VALUE);
+            text.setAccessibleHelp("Space shows the details");
+            text.setOnAction(event ->
+                    opened.setVisible(!opened.isVisible() && !details.getText().isEmpty()));
             HBox.setHgrow(text, Priority.ALWAYS);
             button.getStyleClass().add("small");
-            button.setMinWidth(BUTTON_WIDTH);
-            getChildren().addAll(new FontIcon(icon(row.kind())), text, button, acknowledge);
+            button.setMinWidth(USE_PREF_SIZE);
+            details.setWrapText(true);
+            details.setMinHeight(USE_PREF_SIZE);
+            copy.getStyleClass().add("attention-copy");
+            copy.setOnAction(event -> Clipboard.getSystemClipboard()
+                    .setContent(Map.of(DataFormat.PLAIN_TEXT, text.getText() + "\n" + details.getText())));
+            opened.setVisible(false);
+            Controls.collapseWhenHidden(opened);
+            HBox line = new HBox(6, new FontIcon(icon(row.kind())), text, button, acknowledge);
+            line.getStyleClass().add("attention-line");
+            line.setAlignment(Pos.CENTER_LEFT);
+            getChildren().addAll(line, opened);
+        }
+
+        void showDetails(String lines) {
+            details.setText(lines);
+            text.pseudoClassStateChanged(HAS_DETAILS, !lines.isEmpty());
+            text.setFocusTraversable(!lines.isEmpty());
         }
 
         private static Feather icon(Attention.Kind kind) {
@@ -146,6 +173,8 @@ final class AttentionList extends VBox {
                 case MEMORY -> Feather.ALERT_TRIANGLE;
                 case REBOOT -> Feather.REFRESH_CW;
                 case HANDOVER -> Feather.CLOCK;
+                case BLOCKED -> Feather.ANCHOR;
+                case UNPROTECTED -> Feather.SHIELD_OFF;
                 case DRAIN -> Feather.LOG_OUT;
                 case DRAINED -> Feather.POWER;
                 case STORED -> Feather.ARCHIVE;

@@ -13,6 +13,7 @@ import javafx.geometry.Pos;
 import javafx.scene.control.Label;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
+import javafx.scene.layout.StackPane;
 import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSample;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class FigureRow extends HBox {
     private static final Duration REFRESH = Duration.ofSeconds(10);
     private static final PseudoClass ALARMING = PseudoClass.getPseudoClass("alarming");
+    private static final PseudoClass WARNING = PseudoClass.getPseudoClass("warning");
 
     private final Archive archive;
     private final Clock clock;
@@ -78,7 +80,7 @@ final class FigureRow extends HBox {
     private static final class Box extends VBox {
         private final Label value = Controls.label("figure-value");
         private final Label detail = Controls.label("figure-detail");
-        private final Label note = Controls.label("caption");
+        private final Label note = Controls.label("figure-detail");
         private final Sparkline sparkline = new Sparkline();
 
         Box(Figures.Figure figure) {
@@ -91,18 +93,17 @@ final class FigureRow extends HBox {
             value.setMinWidth(USE_PREF_SIZE);
             HBox line = new HBox(6, value, detail);
             line.setAlignment(Pos.BASELINE_LEFT);
-            getChildren()
-                    .addAll(
-                            Controls.label("caption", figure.title()),
-                            line,
-                            figure.id().equals(Figures.QUEUE) ? note : sparkline);
+            getChildren().addAll(Controls.label("caption", figure.title()), line, new StackPane(sparkline, note));
+            StackPane.setAlignment(note, Pos.TOP_LEFT);
         }
 
         void show(Figures.Figure figure) {
             value.setText(figure.value());
             detail.setText(figure.detail());
             note.setText(figure.note());
-            pseudoClassStateChanged(ALARMING, figure.alarming());
+            sparkline.setVisible(figure.note().isEmpty() && !figure.id().equals(Figures.QUEUE));
+            pseudoClassStateChanged(ALARMING, figure.state() == Figures.State.ALARMING);
+            pseudoClassStateChanged(WARNING, figure.state() == Figures.State.WARNING);
             setAccessibleText(figure.title() + ": " + figure.value() + " " + figure.detail()
                     + (figure.note().isEmpty() ? "" : ", " + figure.note()));
         }

@@ -1,10 +1,13 @@
 package org.fulcrum.views.overview;
 
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
@@ -12,6 +15,9 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.kit.data.JobOutlook;
+import org.fulcrum.views.kit.data.OutageText;
+import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
 /** Computes the figures of the local site from a snapshot and the samples of the last hour. */
@@ -20,6 +26,13 @@ final class Figures {
     /** The id of the figure that only a site with Slurm has. The archive has no samples of it. */
     static final String QUEUE = "queue";
 
+    /** The states of a figure, from the best to the worst. */
+    enum State {
+        NORMAL,
+        WARNING,
+        ALARMING
+    }
+
     /**
      * One figure.
      *
@@ -27,16 +40,16 @@ final class Figures {
      * @param title what is counted
      * @param value the current value
      * @param detail the total, or the parts of the value
-     * @param alarming whether something is gone or has failed
+     * @param state decides the colour
      * @param history returns the value of a sample, for the sparkline
-     * @param note a line instead of the sparkline, for a figure without samples
+     * @param note a line instead of the sparkline; may be empty
      */
     record Figure(
             String id,
             String title,
             String value,
             String detail,
-            boolean alarming,
+            State state,
             ToDoubleFunction<ClusterSample> history,
             String note) {
         Figure(
@@ -44,9 +57,9 @@ final class Figures {
                 String title,
                 String value,
                 String detail,
-                boolean alarming,
+                State state,
                 ToDoubleFunction<ClusterSample> history) {
-            this(id, title, value, detail, alarming, history, "");
+            this(id, title, value, detail, state, history, "");
         }
     }
 
@@ -54,22 +67,11 @@ final class Figures {
 
     static List<Figure> of(SnapshotIndex cluster, List<ClusterSample> lastHour, RecentMoves recent) {
         List<NodeSnapshot> nodes = cluster.presentNodes();
-        long dead = cluster.snapshot().losses().stream()
-                .filter(loss -> !loss.back() && !loss.silent())
-                .count();
-        long notResponding = cluster.snapshot().losses().stream()
-                .filter(NodeLoss::isNotResponding)
-                .count();
-        int unreachable = cluster.unreachablePrograms().size();
-        long silent = nodes.stream()
-                .filter(node -> Freshness.of(node.ageMillis()) == Freshness.SILENT)
-                .count();
         double demand = nodes.stream().mapToDouble(NodeSnapshot::demand).sum();
         double cpus = nodes.stream().mapToDouble(NodeSnapshot::cpuCount).sum();
         long memory = nodes.stream().mapToLong(NodeSnapshot::memoryTotalBytes).sum();
         long used = memory
                 - nodes.stream().mapToLong(NodeSnapshot::memoryAvailableBytes).sum();
-        int lost = cluster.lostPrograms().size();
         recent.update(cluster.snapshot());
         long failed = lastHour.stream().mapToInt(ClusterSample::failedMoves).sum();
         long sampled = lastHour.stream().mapToInt(ClusterSample::moves).sum()
@@ -80,50 +82,105 @@ final class Figures {
         // The samples lack the moves that happened while their node was rebooting.
         long moves = Math.max(
                 sampled, recent.succeededSince(cluster.snapshot().takenAt().minus(Duration.ofHours(1))));
-        int off = cluster.snapshot().off().size();
         List<Figure> figures = new ArrayList<>(List.of(
-                new Figure(
-                        "nodes",
-                        "Nodes present",
-                        Formats.count(nodes.size() - silent),
-                        "of " + Formats.count(nodes.size() + off + dead + notResponding)
-                                + (off == 0 ? "" : ", " + off + " off")
-                                + (dead == 0 ? "" : ", " + dead + " dead")
-                                + (notResponding == 0 ? "" : ", " + notResponding + " not responding"),
-                        dead + notResponding + silent > 0,
-                        ClusterSample::nodes),
+                nodes(cluster, nodes),
+                jobs(cluster),
                 new Figure(
                         "processors",
                         "CPUs wanted",
                         number(demand),
                         "of " + number(cpus),
-                        false,
+                        State.NORMAL,
                         ClusterSample::demand),
                 new Figure(
                         "memory",
                         "Memory used",
                         Formats.bytes(used),
                         "of " + Formats.bytes(memory),
-                        false,
+                        State.NORMAL,
                         ClusterSample::memoryUsedBytes),
-                new Figure(
-                        "programs",
-                        "Programs",
-                        Formats.count(cluster.runningCount()),
-                        (lost == 0 ? "" : Formats.count(lost) + " lost, ")
-                                + (unreachable == 0 ? "" : Formats.count(unreachable) + " unreachable, ")
-                                + Formats.count(cluster.awayCount()) + " away",
-                        lost + unreachable > 0,
-                        ClusterSample::programs),
                 new Figure(
                         "moves",
                         "Migrations, last hour",
                         lastHour.isEmpty() ? Formats.UNKNOWN : Formats.count(moves),
                         failed == 0 ? "" : "and " + Formats.count(failed) + " failed",
-                        false,
+                        State.NORMAL,
                         sample -> sample.moves() - sample.failedMoves())));
         cluster.slurm().overview().map(Figures::queue).ifPresent(figures::add);
         return figures;
+    }
+
+    /** A node takes work if it answers, and if both Fulcrum and Slurm have it open. */
+    private static Figure nodes(SnapshotIndex cluster, List<NodeSnapshot> present) {
+        long dead = cluster.snapshot().losses().stream()
+                .filter(loss -> !loss.back() && !loss.silent())
+                .count();
+        long notResponding = cluster.snapshot().losses().stream()
+                .filter(NodeLoss::isNotResponding)
+                .count();
+        List<NodeSnapshot> answering = present.stream()
+                .filter(node -> Freshness.of(node.ageMillis()) != Freshness.SILENT)
+                .toList();
+        long open = answering.stream()
+                .filter(node -> node.availability().isOpen()
+                        && cluster.slurm()
+                                .node(node.name())
+                                .map(SlurmText::startsJobs)
+                                .orElse(true))
+                .count();
+        long silent = present.size() - answering.size() + notResponding;
+        int off = cluster.snapshot().off().size();
+        long all = present.size() + off + dead + notResponding;
+        return new Figure(
+                "nodes",
+                "Nodes taking work",
+                Formats.count(open),
+                "of " + Formats.count(all),
+                dead + silent > 0 || open == 0 && all > 0 ? State.ALARMING : open < all ? State.WARNING : State.NORMAL,
+                ClusterSample::nodes,
+                joined(
+                        part(dead, "dead"),
+                        part(silent, "not responding"),
+                        part(answering.size() - open, "closed"),
+                        part(off, "off")));
+    }
+
+    /** A job is at risk if its node does not answer, or if its checkpoints fail. */
+    private static Figure jobs(SnapshotIndex cluster) {
+        long lost = 0;
+        long unreachable = 0;
+        for (NodeLoss loss : cluster.snapshot().losses()) {
+            lost += OutageText.lost(loss).stream()
+                    .filter(unit -> !unit.isJob()
+                            || !JobOutlook.of(cluster, loss, unit, ZoneOffset.UTC)
+                                    .continues())
+                    .count();
+            unreachable += OutageText.unreachable(loss).size();
+        }
+        long atRisk = unreachable + cluster.jobs().withFailedCheckpoints().size();
+        String note = joined(
+                part(lost, "lost"),
+                part(atRisk, "at risk"),
+                part(cluster.jobs().stored().size(), "stored"));
+        return new Figure(
+                "jobs",
+                "Jobs",
+                Formats.count(cluster.jobs().runningCount() + cluster.slurm().unmanagedCount()),
+                "running",
+                lost > 0 ? State.ALARMING : atRisk > 0 ? State.WARNING : State.NORMAL,
+                ClusterSample::programs,
+                note.isEmpty()
+                        ? Formats.quantity(cluster.runningCount(), "program") + ", "
+                                + Formats.count(cluster.awayCount()) + " away"
+                        : note);
+    }
+
+    private static String part(long count, String state) {
+        return count == 0 ? "" : Formats.count(count) + " " + state;
+    }
+
+    private static String joined(String... parts) {
+        return Stream.of(parts).filter(part -> !part.isEmpty()).collect(Collectors.joining(", "));
     }
 
     private static Figure queue(SlurmOverview slurm) {
@@ -139,7 +196,7 @@ final class Figures {
                 "Slurm's queue",
                 answers ? Formats.count(slurm.waitingJobs()) : Formats.UNKNOWN,
                 !answers ? "no answer" : "waiting",
-                !answers,
+                answers ? State.NORMAL : State.ALARMING,
                 _ -> 0,
                 !answers
                         ? PlainText.of(slurm.failure())

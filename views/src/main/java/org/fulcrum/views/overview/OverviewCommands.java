@@ -1,11 +1,11 @@
 package org.fulcrum.views.overview;
 
-import java.util.List;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.views.tasks.TaskCommands;
 
 /** Commands that the buttons of the overview send to the rest of the console. */
-public interface OverviewCommands {
+public interface OverviewCommands extends TaskCommands {
 
     /** Opens the screen of a node. */
     void showNode(String node);
@@ -13,17 +13,11 @@ public interface OverviewCommands {
     /** Opens the table of programs with only the lost programs. */
     void showLostPrograms();
 
-    /** Opens the pane for the maintenance of nodes. Without nodes, it shows the latest rolling reboot. */
-    void maintain(List<String> nodes);
-
-    /** Cancels the handover of a job. */
-    void cancelMove(String id);
+    /** Opens the page of a job. */
+    void showJob(String id);
 
     /** Opens the pane that detaches a site. */
     void detach(String site);
-
-    /** Lets a node take programs again. */
-    void open(String node);
 
     /** Dismisses the death of a node. */
     void dismiss(String node);

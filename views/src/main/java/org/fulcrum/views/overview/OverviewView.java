@@ -14,7 +14,6 @@ import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
-import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
@@ -22,13 +21,15 @@ import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.MapView;
 import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.tasks.TaskPanel;
 import org.jspecify.annotations.Nullable;
 
-/** The first screen: five figures on top, the map below, and what needs attention beside the map. */
+/** The first screen: the figures on top, the map below, and the tasks and problems beside the map. */
 public final class OverviewView extends BorderPane implements Screen {
 
     private final FigureRow figures;
     private final Attention attention;
+    private final TaskPanel tasks;
     private final SidePanel side;
     private final MapModel mapModel;
     private final Button reboot;
@@ -52,9 +53,11 @@ public final class OverviewView extends BorderPane implements Screen {
         attention = new Attention(commands, recommendations, clock.getZone());
         this.map = map;
         this.mapModel = mapModel;
+        tasks = new TaskPanel(commands, clock.getZone());
         side = new SidePanel(
                 map,
                 mapModel,
+                tasks,
                 new AttentionList(
                         row -> change(() -> attention.acknowledge(row)), () -> change(attention::showAcknowledged)));
         nodes = new NodeTable(commands::showNode, mapModel.nodes(), commands::maintain);
@@ -72,7 +75,10 @@ public final class OverviewView extends BorderPane implements Screen {
         tools.getStyleClass().add("map-tools");
         tools.setMinWidth(0);
         HBox.setHgrow(history, Priority.ALWAYS);
-        widthProperty().subscribe(width -> side.setWindowWidth(width.doubleValue()));
+        widthProperty().subscribe(width -> {
+            side.setWindowWidth(width.doubleValue());
+            map.setMinRoom(width.doubleValue() - side.openWidth());
+        });
         setTop(figures);
         BorderPane centre = new BorderPane(map, tools, null, null, null);
         centre.setViewOrder(-1); // a dragged job stays visible over the shelf
@@ -106,6 +112,7 @@ public final class OverviewView extends BorderPane implements Screen {
         nodes.show(cluster);
         history.refresh();
         figures.show(cluster);
+        tasks.show(cluster);
         side.show(attention.of(cluster));
         showChoices();
     }
@@ -119,12 +126,8 @@ public final class OverviewView extends BorderPane implements Screen {
             mapModel.nodes().set(List.of());
         }
         int selected = mapModel.nodes().names().size();
-        reboot.setVisible(progress.isRunning() || selected > 1);
-        reboot.setText(
-                progress.isRunning()
-                        ? "Rolling reboot: " + progress.count(RebootStage.DONE) + " of "
-                                + progress.nodes().size() + " done"
-                        : "Reboot " + Formats.count(selected) + " nodes…");
+        reboot.setVisible(selected > 1 && !progress.isRunning());
+        reboot.setText("Reboot " + Formats.count(selected) + " nodes…");
     }
 
     /** Shows whether the console receives news of the cluster. */

@@ -12,12 +12,13 @@ import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.table.ListSync;
 import org.fulcrum.views.map.MapView;
 import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.tasks.TaskPanel;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
 /**
- * The panel beside the map: the open job, what needs attention, and the stored jobs. While it is empty, it folds into a
- * narrow strip. Only the user changes its width while the pointer is on the map.
+ * The panel beside the map: the open job, the tasks, what needs attention, and the stored jobs. While it is empty, it
+ * folds into a narrow strip. Only the user changes its width while the pointer is on the map.
  */
 final class SidePanel extends VBox {
     private static final double FOLDED_WIDTH = 40;
@@ -28,6 +29,7 @@ final class SidePanel extends VBox {
 
     private final MapView map;
     private final MapModel model;
+    private final TaskPanel tasks;
     private final AttentionList attention;
     private final FontIcon icon = new FontIcon(Feather.CHECK_CIRCLE);
     private final Button unfold = new Button("", icon);
@@ -39,9 +41,10 @@ final class SidePanel extends VBox {
     private boolean hadOpenJob;
     private int findings;
 
-    SidePanel(MapView map, MapModel model, AttentionList attention) {
+    SidePanel(MapView map, MapModel model, TaskPanel tasks, AttentionList attention) {
         this.map = map;
         this.model = model;
+        this.tasks = tasks;
         this.attention = attention;
         setId("side-panel");
         getStyleClass().add("side-panel");
@@ -86,7 +89,10 @@ final class SidePanel extends VBox {
     /** Folds or unfolds the panel if that is due. */
     void render() {
         boolean hasOpenJob = model.openJob().isPresent();
-        boolean isEmpty = findings == 0 && !hasOpenJob && map.shelf().isEmpty();
+        boolean isEmpty = findings == 0
+                && !hasOpenJob
+                && !tasks.isVisible()
+                && map.shelf().isEmpty();
         isPinned &= isEmpty;
         if (hasOpenJob && !hadOpenJob) {
             isFolded = false;
@@ -107,7 +113,12 @@ final class SidePanel extends VBox {
         map.shelf().setFolded(isFolded);
         ListSync.sync(
                 getChildren(),
-                isFolded ? List.of(unfold, space, map.shelf()) : List.of(map.openJob(), attention, map.shelf()));
-        setPrefWidth(isFolded ? FOLDED_WIDTH : Math.clamp(windowWidth * SHARE, MIN_WIDTH, MAX_WIDTH));
+                isFolded ? List.of(unfold, space, map.shelf()) : List.of(map.openJob(), tasks, attention, map.shelf()));
+        setPrefWidth(isFolded ? FOLDED_WIDTH : openWidth());
+    }
+
+    /** Returns the width of the unfolded panel. */
+    double openWidth() {
+        return Math.clamp(windowWidth * SHARE, MIN_WIDTH, MAX_WIDTH);
     }
 }

@@ -1,5 +1,6 @@
 /**
- * The first screen of the console: five figures, the list of what needs attention, and the map with its history.
+ * The first screen of the console: the figures, the tasks, the list of what needs attention, and the map with its
+ * history.
  *
  * <p>{@link org.fulcrum.views.overview.OverviewView} arranges the parts. {@code Figures} and {@code Attention} compute
  * their texts and do not use JavaFX. {@code HistoryModel} asks the archive for the time that the user has chosen, and

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -15,12 +16,14 @@ import javafx.scene.control.TableColumn;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.views.kit.data.BlockedJob;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.JobIndex;
 import org.fulcrum.views.kit.data.NameOrder;
 import org.fulcrum.views.kit.data.ProgramEntry;
+import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.table.ColumnOrders;
 import org.fulcrum.views.kit.table.SteadyTable;
@@ -28,10 +31,13 @@ import org.fulcrum.views.kit.table.SteadyTable;
 /** The columns of the table of programs, and the order that the user has chosen with them. */
 final class ProgramColumns {
     /** Min width of a table that shows all columns, in pixels. */
-    private static final double WIDE = 1500;
+    private static final double WIDE = 1720;
 
     /** Min width of a table that shows the class of programs, in pixels. */
-    private static final double MEDIUM = 1100;
+    private static final double MEDIUM = 1300;
+
+    /** Min width of a table that shows the columns of jobs, in pixels. */
+    private static final double NARROW = 900;
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm", Locale.ENGLISH);
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("MMM d", Locale.ENGLISH);
@@ -67,12 +73,34 @@ final class ProgramColumns {
                 Comparator.comparing(ProgramEntry::node, NameOrder.INSTANCE));
         sortable(table.addColumn("State", 92, this::state), Comparator.comparing(ProgramEntry::state));
         text("User", 56, p -> PlainText.of(p.user()));
+        List<TableColumn<ProgramEntry, String>> ofJobs = List.of(
+                jobColumn("Movable", 76, ProgramColumns::movable, ProgramColumns::movable),
+                jobColumn(
+                        "Checkpoint",
+                        96,
+                        ProgramColumns::checkpoint,
+                        (_, job) -> job.job()
+                                .checkpoints()
+                                .map(known -> known.latest().orElse(Instant.EPOCH))
+                                .orElse(Instant.MAX)),
+                jobColumn(
+                        "Time left",
+                        80,
+                        ProgramColumns::timeLeft,
+                        (latest, job) -> latest.slurm().endOf(job).orElse(Instant.MAX)));
+        ofJobs.forEach(
+                column -> column.visibleProperty().bind(table.widthProperty().greaterThanOrEqualTo(NARROW)));
         number("CPU", 58, p -> Formats.percent(p.cpuPercent()), p -> asShown(p.cpuPercent()));
         number("Memory", 76, p -> Formats.bytes(p.residentBytes()), p -> (double) p.residentBytes());
         sortable(
-                table.addNumberColumn("Started", 68, this::started),
-                Comparator.comparingLong(row ->
-                        row.running() == null ? Long.MIN_VALUE : -row.running().aliveMillis()));
+                        table.addNumberColumn("Started", 68, this::started),
+                        Comparator.comparingLong(row -> row.running() == null
+                                ? Long.MIN_VALUE
+                                : -row.running().aliveMillis()))
+                .visibleProperty()
+                .bind(table.widthProperty()
+                        .lessThan(NARROW)
+                        .or(table.widthProperty().greaterThanOrEqualTo(NARROW + 120)));
         List<TableColumn<ProgramEntry, String>> details = List.of(
                 number("Threads", 80, p -> Formats.count(p.threads()), ProcessSnapshot::threads),
                 number("Moves", 70, p -> Formats.count(p.moves()), ProcessSnapshot::moves),
@@ -82,6 +110,48 @@ final class ProgramColumns {
                 .bind(table.widthProperty().greaterThanOrEqualTo(MEDIUM));
         table.widthProperty()
                 .subscribe(width -> details.forEach(column -> column.setVisible(width.doubleValue() >= WIDE)));
+    }
+
+    /** Adds a column that only running jobs fill. All other rows come last in its order. */
+    private <K extends Comparable<K>> TableColumn<ProgramEntry, String> jobColumn(
+            String name,
+            double width,
+            BiFunction<SnapshotIndex, JobEntry, String> text,
+            BiFunction<SnapshotIndex, JobEntry, K> key) {
+        return sortable(
+                table.addColumn(name, width, row -> ofJob(row, text).orElse("")),
+                Comparator.comparing((ProgramEntry row) -> ofJob(row, key).isEmpty())
+                        .thenComparing((one, other) -> ofJob(one, key)
+                                .flatMap(first -> ofJob(other, key).map(first::compareTo))
+                                .orElse(0)));
+    }
+
+    private <K> Optional<K> ofJob(ProgramEntry row, BiFunction<SnapshotIndex, JobEntry, K> value) {
+        return cluster.get()
+                .filter(_ -> row.running() != null)
+                .flatMap(latest -> row.job().map(job -> value.apply(latest, job)));
+    }
+
+    private static String movable(SnapshotIndex cluster, JobEntry job) {
+        return BlockedJob.of(cluster, job).isPresent() ? "no" : "yes";
+    }
+
+    private static String timeLeft(SnapshotIndex cluster, JobEntry job) {
+        return cluster.slurm()
+                .jobOf(job)
+                .map(found -> SlurmText.span(found.end(), cluster.snapshot().takenAt()))
+                .orElse("");
+    }
+
+    private static String checkpoint(SnapshotIndex cluster, JobEntry job) {
+        return job.job()
+                .checkpoints()
+                .map(known -> known.latest()
+                        .map(time -> Formats.age(Duration.between(
+                                                time, cluster.snapshot().takenAt())
+                                        .toMillis()) + " ago")
+                        .orElse("none yet"))
+                .orElse("");
     }
 
     private String treeName(ProgramEntry row) {

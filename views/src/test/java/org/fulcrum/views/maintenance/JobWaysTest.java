@@ -22,7 +22,8 @@ class JobWaysTest {
             List.of(
                     new RebootProgress.Node("n1", RebootStage.EMPTYING, Samples.TAKEN_AT, ""),
                     new RebootProgress.Node("n2", RebootStage.WAITING, Samples.TAKEN_AT, "")),
-            List.of());
+            List.of(),
+            1);
 
     private final JobWays ways = new JobWays();
 

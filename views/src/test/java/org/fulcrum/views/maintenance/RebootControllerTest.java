@@ -54,7 +54,8 @@ class RebootControllerTest {
                 List.of(
                         new RebootProgress.Node("n1", first, Samples.TAKEN_AT, ""),
                         new RebootProgress.Node("n2", second, Samples.TAKEN_AT, "")),
-                List.of());
+                List.of(),
+                1);
         nextSnapshot();
     }
 
@@ -95,8 +96,8 @@ class RebootControllerTest {
                 "state n2",
                 new SwitchOffState(true, List.of(new NodeNeed(NodeNeed.Kind.JOB, "j-1", "uses a GPU")), List.of()));
 
-        assertEquals(List.of("n1: done", "n2: 1 of 4: its jobs leave", "j-1: uses a GPU"), rows());
-        assertEquals("1 of 2 nodes are done. Expected end: 03:09:05 UTC, in about 5 min.", model.headline());
+        assertEquals(List.of("n1: done", "n2: its jobs leave", "j-1: uses a GPU"), rows());
+        assertEquals("1 of 2 nodes are done. Expected end: 03:09, in about 5 min.", model.headline());
     }
 
     @Test
@@ -106,6 +107,6 @@ class RebootControllerTest {
 
         progress(Instant.EPOCH, RebootStage.DONE, RebootStage.DONE);
 
-        assertEquals(List.of("n1: 2 of 4: reboots", "n2: waits for its turn"), rows());
+        assertEquals(List.of("n1: reboots", "n2: waits for its turn"), rows());
     }
 }

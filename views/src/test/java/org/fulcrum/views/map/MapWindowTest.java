@@ -59,7 +59,7 @@ class MapWindowTest extends MapWindow {
         dragOver(robot, CARD_N2);
         until(() -> text(robot, "#verdict").contains("Checking n2"));
         operator.preflightRequests.getFirst().answer().complete(POSSIBLE);
-        until(() -> text(robot, "#verdict").contains("about 96.0 MiB to send, frozen for about 38.5 ms"));
+        until(() -> text(robot, "#verdict").contains("about 96 MiB to send, frozen for about 40 ms"));
         assertTrue(hasPseudoClass(robot, CARD_N2, "possible"));
         assertTrue(robot.lookup("#drag-ghost").query().isVisible());
         assertTrue(hasPseudoClass(robot, CHIP, "lifted"));
@@ -156,7 +156,7 @@ class MapWindowTest extends MapWindow {
         until(() -> scene.getFocusOwner() instanceof ListView<?>);
         until(() -> operator.preflightRequests.size() == 2);
         operator.preflightRequests.getFirst().answer().complete(POSSIBLE);
-        until(() -> text(robot, "#node-chooser").contains("Can move to n2: about 96.0 MiB"));
+        until(() -> text(robot, "#node-chooser").contains("Can move to n2: about 96 MiB"));
         robot.type(KeyCode.ENTER);
         until(() -> operator.moveRequests.size() == 1);
         assertEquals(

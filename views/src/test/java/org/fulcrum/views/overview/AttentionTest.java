@@ -16,6 +16,7 @@ import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedJobs;
+import org.fulcrum.views.SlurmSamples;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
@@ -53,15 +54,18 @@ class AttentionTest {
                 .rows();
         assertEquals(
                 List.of(
-                        "1 program was lost with n3: xz [Show]",
-                        "n3 is dead; last news 2026-01-02 03:03:05 UTC [Dismiss]",
+                        "1 program was lost with n3 [Show]",
+                        "n3 is dead [Dismiss]",
                         "n1 waits for memory 31 % of the time; move xz -T2 /srv/lib.tar to n4 [Move it]",
-                        "The drain of n2 is stuck. n2:5: it uses a GPU [Show]",
+                        "The drain of n2 is stuck [Show]",
                         "Site b has sent no news [Detach…]",
                         "Move xz -T2 /srv/lib.tar from n1 to n4 to save about 1 min 14 s [Apply]"),
                 rows.stream()
                         .map(row -> row.text() + " [" + row.action().label() + "]")
                         .toList());
+        assertEquals(
+                List.of("xz", "Last news 2026-01-02 03:03:05 UTC", "", "n2:5: it uses a GPU", "", ""),
+                rows.stream().map(Attention.Row::details).toList());
         rows.forEach(row -> row.action().callback().run());
         assertEquals(
                 List.of("showNode n3", "dismiss n3", "apply " + move, "maintain [n2]", "detach b", "apply " + move),
@@ -86,6 +90,37 @@ class AttentionTest {
                 .build());
         assertEquals(8, findings.rows().size());
         assertEquals(20, findings.count());
+    }
+
+    @Test
+    void jobsThatBlockARebootShareOneRowPerCause() {
+        List<Attention.Row> rows =
+                attention.of(new SlurmSamples().blockedReboot().build()).rows();
+
+        assertEquals(
+                List.of(
+                        "2 jobs cannot leave: running srun without a job network",
+                        "1 job cannot leave: multi-node job without a job network"),
+                rows.stream().map(Attention.Row::text).toList());
+        assertEquals("""
+                job slurm/2 pool (ada) on n2, n3, 60 min left: it has several nodes, but no job network
+
+                Remedy: submit with FULCRUM_NETWORK=on, or list the partition in slurm.movable""", rows.getLast().details());
+    }
+
+    @Test
+    void deadNodeNamesTheJobThatRestartsAndTheJobThatDoesNot() {
+        Attention.Row row = attention
+                .of(new SlurmSamples().silentNodeWithOneProtectedJob().build())
+                .rows()
+                .getFirst();
+
+        assertEquals("n2 is not responding; 1 job restarts; 1 job is unreachable", row.text());
+        assertEquals(
+                List.of(
+                        "job safe (ada): restarts in 2 min from its checkpoint of 03:01",
+                        "job plain (ada): no known checkpoint: lost if the node has died"),
+                row.details().lines().skip(1).toList());
     }
 
     private Attention.Findings find(ClusterSnapshot snapshot) {

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.SlurmSamples;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
@@ -32,11 +33,32 @@ class FiguresTest {
                 .build());
         ClusterSample sample = new ClusterSample(Samples.TAKEN_AT.minusSeconds(5), 3, 12, 1, 1, 1, 3, 4, 1);
         assertEquals(
-                List.of("2 of 3, 1 dead", "3.5 of 12", "2 1 lost, 1 away", "7 and 2 failed"),
+                List.of("2 of 3 1 dead", "0 running 1 lost", "3.5 of 12 ", "7 and 2 failed "),
                 Figures.of(cluster, List.of(sample, sample), new RecentMoves()).stream()
                         .filter(figure -> !figure.id().equals("memory"))
-                        .map(figure -> figure.value() + " " + figure.detail())
+                        .map(figure -> figure.value() + " " + figure.detail() + " " + figure.note())
                         .toList());
+    }
+
+    private static List<String> firstTwo(SlurmSamples cluster) {
+        return Figures.of(cluster.build(), List.of(), new RecentMoves()).stream()
+                .limit(2)
+                .map(figure -> figure.state() + " " + figure.value() + " " + figure.note())
+                .toList();
+    }
+
+    @Test
+    void clusterThatSlurmHasClosedIsAlarming() {
+        assertEquals(
+                List.of("ALARMING 0 4 closed", "NORMAL 3 3 programs, 0 away"),
+                firstTwo(new SlurmSamples().blockedReboot().inState("mixed+drain")));
+    }
+
+    @Test
+    void jobsOfASilentNodeAreAtRisk() {
+        assertEquals(
+                List.of("ALARMING 3 1 not responding", "WARNING 0 2 at risk"),
+                firstTwo(new SlurmSamples().silentNodeWithOneProtectedJob()));
     }
 
     private static Activity movedAgo(long millis) {

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.api.job;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,9 +12,24 @@ import java.util.Optional;
  * @param jobs the living jobs, and the latest jobs that have ended; the first node of a site adds the stored jobs
  * @param obstacles why single processes cannot move, by pid
  * @param switchOff whether the machine is safe to switch off; empty from a node of release 0.2
+ * @param obstacleKinds the words of the {@code ObstacleKind}s of jobs, by id; empty from a node of release 0.3
+ * @param restarts the protected jobs of absent nodes; only the first node of a site reports them
  */
 public record HomeJobs(
-        List<JobSnapshot> jobs, Map<Integer, String> obstacles, Optional<SwitchOffAnswer> switchOff, Traits traits) {
+        List<JobSnapshot> jobs,
+        Map<Integer, String> obstacles,
+        Optional<SwitchOffAnswer> switchOff,
+        Traits traits,
+        Map<String, String> obstacleKinds,
+        List<Restart> restarts) {
+    /**
+     * A protected job whose node is absent.
+     *
+     * @param checkpoint the time of the checkpoint from which the job will restart
+     * @param earliest the end of the job's lease, unless its node renews the lease
+     */
+    public record Restart(String jobId, Instant checkpoint, Instant earliest) {}
+
     /**
      * The facts about the node that decide what a console offers.
      *
@@ -32,6 +48,17 @@ public record HomeJobs(
         obstacles = Map.copyOf(obstacles);
         switchOff = Objects.requireNonNullElse(switchOff, Optional.empty());
         traits = Objects.requireNonNullElse(traits, Traits.NONE);
+        obstacleKinds = Map.copyOf(Objects.requireNonNullElse(obstacleKinds, Map.of()));
+        restarts = List.copyOf(Objects.requireNonNullElse(restarts, List.of()));
+    }
+
+    /** Creates a report without kinds of obstacles and without restarts. */
+    public HomeJobs(
+            List<JobSnapshot> jobs,
+            Map<Integer, String> obstacles,
+            Optional<SwitchOffAnswer> switchOff,
+            Traits traits) {
+        this(jobs, obstacles, switchOff, traits, Map.of(), List.of());
     }
 
     /** Creates a report without traits. */

@@ -70,8 +70,14 @@ public record JobSnapshot(
      * @param pid process id on the home node
      * @param node node on which the process runs
      * @param rank rank in its MPI job; -1 for other processes
+     * @param usesDicom whether the rank sends its messages through DiCOM; false from a node of release 0.3
      */
-    public record Member(int pid, String node, String command, int rank) {}
+    public record Member(int pid, String node, String command, int rank, boolean usesDicom) {
+        /** Creates a member without DiCOM. */
+        public Member(int pid, String node, String command, int rank) {
+            this(pid, node, command, rank, false);
+        }
+    }
 
     /** The end of a job. {@code text} is its status or the cause, such as {@code status 0}. */
     public record End(Instant time, String text) {}

@@ -70,20 +70,23 @@ public enum ObstacleKind {
     }
 
     /** Returns the kind that a blocker names, or that follows from its code. Rare blockers have none. */
-    static Optional<ObstacleKind> of(Reason blocker) {
-        return Stream.of(values())
-                .filter(kind -> kind.word().equals(blocker.kind()))
-                .findFirst()
-                .or(() -> switch (blocker.code()) {
-                    case "job-outsider" -> Optional.of(OUTSIDER);
-                    case "own-filter" -> Optional.of(SECCOMP);
-                    case "stopped" -> Optional.of(STOPPED);
-                    case "traced" -> Optional.of(TRACED);
-                    default -> Optional.empty();
-                });
+    public static Optional<ObstacleKind> of(Reason blocker) {
+        return named(blocker.kind()).or(() -> switch (blocker.code()) {
+            case "job-outsider" -> Optional.of(OUTSIDER);
+            case "own-filter" -> Optional.of(SECCOMP);
+            case "stopped" -> Optional.of(STOPPED);
+            case "traced" -> Optional.of(TRACED);
+            default -> Optional.empty();
+        });
     }
 
-    private String word() {
+    /** Returns the kind with a {@link #word}; empty for the word of a later release. */
+    public static Optional<ObstacleKind> named(String word) {
+        return Stream.of(values()).filter(kind -> kind.word().equals(word)).findFirst();
+    }
+
+    /** Returns the name in JSON and between nodes. */
+    public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
@@ -91,12 +94,13 @@ public enum ObstacleKind {
         return code;
     }
 
-    String title() {
+    /** Returns the obstacle in a few words. */
+    public String title() {
         return title;
     }
 
     /** Returns what an administrator or a user can do about the obstacle. */
-    String remedy() {
+    public String remedy() {
         return remedy;
     }
 }

@@ -1,10 +1,7 @@
 package org.fulcrum.runtime.api.reboot;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The latest rolling reboot of the local site.
@@ -14,6 +11,7 @@ import java.util.Optional;
  * @param stop why no further node is rebooted; empty while the reboot continues
  * @param nodes in the order of their turns
  * @param warnings what jobs may miss at their new homes, and the processes that have ended with their node
+ * @param atOnce the max number of nodes that are out of service
  */
 public record RebootProgress(
         String state,
@@ -24,10 +22,11 @@ public record RebootProgress(
         boolean hibernates,
         String stop,
         List<Node> nodes,
-        List<String> warnings) {
+        List<String> warnings,
+        int atOnce) {
     /** The progress in a site that knows no rolling reboot. */
     public static final RebootProgress NONE =
-            new RebootProgress("none", "", "", "", Instant.EPOCH, false, "", List.of(), List.of());
+            new RebootProgress("none", "", "", "", Instant.EPOCH, false, "", List.of(), List.of(), 1);
 
     /**
      * One node.
@@ -37,10 +36,11 @@ public record RebootProgress(
      */
     public record Node(String name, RebootStage stage, Instant since, String detail) {}
 
-    /** Copies the lists. */
+    /** Copies the lists. A login node of release 0.3 does not report {@code atOnce}. */
     public RebootProgress {
         nodes = List.copyOf(nodes);
         warnings = List.copyOf(warnings);
+        atOnce = Math.max(1, atOnce);
     }
 
     /** Returns whether the reboot has not ended. */
@@ -51,22 +51,5 @@ public record RebootProgress(
     /** Returns the number of nodes in a stage. */
     public long count(RebootStage stage) {
         return nodes.stream().filter(node -> node.stage == stage).count();
-    }
-
-    /**
-     * Returns when the last node will be done at the pace so far. Empty before the first node is done, and while a node
-     * waits for a job's end.
-     */
-    public Optional<Instant> expectedEnd() {
-        long left = nodes.stream()
-                .filter(node -> !node.stage.isFinal() && (stop.isEmpty() || node.stage != RebootStage.WAITING))
-                .count();
-        return nodes.stream()
-                .filter(node -> node.stage == RebootStage.DONE)
-                .map(Node::since)
-                .max(Comparator.naturalOrder())
-                .filter(last -> isRunning() && last.isAfter(started) && count(RebootStage.BLOCKED) == 0)
-                .map(last -> last.plus(
-                        Duration.between(started, last).multipliedBy(left).dividedBy(count(RebootStage.DONE))));
     }
 }

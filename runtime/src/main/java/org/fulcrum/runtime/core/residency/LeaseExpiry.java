@@ -43,6 +43,12 @@ public final class LeaseExpiry {
                 .min(Comparator.naturalOrder());
     }
 
+    /** Returns the time until the lease that was last noted ends, unless it is renewed; 0 after its end. */
+    public Duration timeToEnd(String directory, long nowNanos) {
+        Sighting first = byDirectory.get(directory);
+        return Duration.ofNanos(first == null ? 0 : Math.max(0, first.endNanos - nowNanos));
+    }
+
     /** Returns whether the lease that was last noted has missed three of the six renewals of one timeout. */
     public boolean isOverdue(String directory, Duration timeout, long nowNanos) {
         Sighting first = byDirectory.get(directory);

@@ -67,17 +67,23 @@ public record DaemonSurvey(Supplier<NodeConfig> config, JobMoves moves, Supplier
         return ClusterReadiness.merge(surveys);
     }
 
-    private static CompletableFuture<ClusterReadiness> ask(
+    /** Asks one node for its survey. */
+    public static CompletableFuture<NodeReadiness> askNode(
             SiteJobAccess site, String node, List<String> sharedDirectories) {
         // An older node would close the connection, with all other questions on it.
         if (!site.requests().leadsOrders(node)) {
-            return CompletableFuture.completedFuture(
-                    unseen(node, "it runs release 0.3 or earlier, which has no survey"));
+            return CompletableFuture.failedFuture(
+                    new OperatorException("other-release", "it runs release 0.3 or earlier, which has no survey"));
         }
         return site.requests()
                 .askAboutJobs(node, new JobRequest.Readiness(sharedDirectories), site.caller())
-                .thenApply(json ->
-                        new ClusterReadiness(List.of(JobJson.GSON.fromJson(json, NodeReadiness.class)), List.of()))
+                .thenApplyAsync(json -> JobJson.GSON.fromJson(json, NodeReadiness.class), Thread::startVirtualThread);
+    }
+
+    private static CompletableFuture<ClusterReadiness> ask(
+            SiteJobAccess site, String node, List<String> sharedDirectories) {
+        return askNode(site, node, sharedDirectories)
+                .thenApply(survey -> new ClusterReadiness(List.of(survey), List.of()))
                 .exceptionally(failure ->
                         unseen(node, Failures.describe(Objects.requireNonNullElse(failure.getCause(), failure))));
     }

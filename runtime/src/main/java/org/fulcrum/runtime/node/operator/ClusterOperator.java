@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javafx.util.Subscription;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
@@ -19,13 +20,14 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodePartners;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.readiness.NodeReadiness;
+import org.fulcrum.runtime.api.readiness.SurveyOperator;
 import org.fulcrum.runtime.api.reboot.Reboots;
 import org.fulcrum.runtime.archive.LossSource;
 import org.fulcrum.runtime.archive.SiteArchive;
@@ -35,6 +37,7 @@ import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.jobmanager.NodeJobs;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
+import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.member.membership.ClusterState;
 import org.fulcrum.runtime.member.membership.Membership;
@@ -50,7 +53,7 @@ import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.slurm.node.NodeSlurm;
 
 /** Queries and commands of one user at this member. Each command goes to the node that carries it out. Thread-safe. */
-public class ClusterOperator implements Operator {
+public class ClusterOperator implements SurveyOperator {
     private static final long RECENT_MILLIS = 3_000;
 
     private final Caller caller;
@@ -219,6 +222,11 @@ public class ClusterOperator implements Operator {
     @Override
     public CompletableFuture<List<NodePartners>> partners() {
         return atOneNode(node -> runAsync(() -> PartnerSurvey.ofAllSites(member.membership(), node, caller)));
+    }
+
+    @Override
+    public CompletableFuture<NodeReadiness> survey(String node) {
+        return DaemonSurvey.askNode(new SiteJobAccess(member.membership(), view, ""), node, List.of());
     }
 
     @Override

@@ -6,6 +6,7 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.readiness.SurveyOperator;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.member.socket.ApiJson;
 import org.fulcrum.runtime.reboot.NodeReboots;
@@ -19,7 +20,7 @@ import org.fulcrum.runtime.wire.JobOrderCodec;
 final class ConsoleCalls {
     private ConsoleCalls() {}
 
-    static JsonObject answer(Operator operator, RequestFields fields, String self) throws OperatorException {
+    static JsonObject answer(SurveyOperator operator, RequestFields fields, String self) throws OperatorException {
         String call = fields.text("call");
         CompletableFuture<?> pending = switch (call) {
             case "snapshot" -> CompletableFuture.completedFuture(operator.snapshot());
@@ -76,6 +77,7 @@ final class ConsoleCalls {
                                 fields.numberOrZero("deadlineSeconds"),
                                 fields.flag("hibernate"));
             case "job-drain-state" -> operator.jobs().drainState(fields.text("node"));
+            case "job-survey" -> operator.survey(fields.text("node"));
             case "job-free" -> operator.jobs().free(fields.text("node"), fields.text("job"));
             case "events" -> operator.archive().events(fields.time("since"));
             case "node-samples" -> operator.archive().nodeSamples(fields.text("node"));

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import javafx.util.Subscription;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSample;
@@ -34,6 +35,7 @@ import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.readiness.NodeReadiness;
 import org.fulcrum.runtime.api.reboot.Reboots;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.member.socket.ApiJson;
@@ -209,6 +211,11 @@ public final class SshConnection implements Connection, Archive {
     @Override
     public CompletableFuture<List<NodePartners>> partners() {
         return call("partners", Map.of(), NodePartners[].class).thenApply(List::of);
+    }
+
+    @Override
+    public CompletableFuture<NodeReadiness> survey(String node) {
+        return call("job-survey", Map.of("node", node), NodeReadiness.class);
     }
 
     @Override

@@ -113,6 +113,11 @@ public final class StoredSlurmJobs {
         return found.owner().uid() == job.uid() && startMillis != 0 && startMillis <= job.startedMillis();
     }
 
+    /** Returns the id of a stored job as squeue shows it, such as {@code 20_1}. Without an answer, returns the id. */
+    public String handleOf(String slurmId) {
+        return known().map(all -> all.get(slurmId)).map(SlurmJob::handle).orElse(slurmId);
+    }
+
     /** Returns a function that describes what a stored job waits for. Asks the controller at most once. */
     public Function<Job, String> descriptions() {
         Optional<Map<String, SlurmJob>> all = known();

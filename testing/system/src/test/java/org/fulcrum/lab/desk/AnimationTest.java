@@ -97,13 +97,14 @@ class AnimationTest {
         console.read("#step-n2", "2 jobs");
         picture(console, "Plan a rolling reboot of n1 and n2");
         console.press("#reboot-confirm");
+        console.press("#screen-overview"); // the panel keeps its width while the pointer is on the map
         console.read("#card-n1 .absence", "new kernel");
         picture(console, "n1 reboots while its job runs elsewhere");
         console.read("#card-n2 .absence", "new kernel");
         picture(console, "n2 follows");
-        console.read("#reboot-state", "done");
+        console.read("#task-reboot-status", "2 of 2 nodes are done");
         picture(console, "Both nodes are back");
-        console.press("#reboot-close");
+        console.press("#task-reboot-hide");
     }
 
     private static void awaitBalance(Lab lab) {

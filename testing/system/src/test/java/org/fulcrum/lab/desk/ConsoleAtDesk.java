@@ -100,6 +100,16 @@ public final class ConsoleAtDesk implements AutoCloseable {
         send("press", selector);
     }
 
+    /** Waits for an element and moves the pointer onto it. */
+    public void point(String selector) {
+        send("point", selector);
+    }
+
+    /** Returns the texts of all elements that match the selector now, separated by {@code |}. */
+    public String texts(String selector) {
+        return send("texts", selector);
+    }
+
     /** Waits for an element and opens its context menu. */
     public void menu(String selector) {
         send("menu", selector);
@@ -115,7 +125,7 @@ public final class ConsoleAtDesk implements AutoCloseable {
         send("type", selector, key);
     }
 
-    /** Saves a picture of the window as a PNG file. */
+    /** Saves a picture of the window as a PNG file. Fails if a text is cut off, and no tooltip shows it. */
     public void picture(Path file) {
         send("picture", file.toAbsolutePath().toString());
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import javafx.application.Platform;
 import javafx.geometry.Bounds;
 import javafx.scene.Node;
@@ -22,6 +23,7 @@ import javafx.stage.Window;
 import org.fulcrum.app.Main;
 import org.fulcrum.app.Shutdown;
 import org.fulcrum.views.Display;
+import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Screenshot;
 import org.testfx.api.FxRobot;
 import org.testfx.util.WaitForAsyncUtils;
@@ -98,6 +100,10 @@ final class ConsoleRobot {
                 robot.press(KeyCode.CONTROL).clickOn(await(words.get(1))).release(KeyCode.CONTROL);
             case "shortcut" -> robot.push(KeyCode.CONTROL, KeyCode.valueOf(words.get(1)));
             case "press" -> press(words.get(1));
+            case "point" -> robot.moveTo(await(words.get(1)));
+            case "texts" -> {
+                return WaitForAsyncUtils.waitForAsyncFx(1_000L * TIMEOUT_SECONDS, () -> texts(words.get(1)));
+            }
             case "menu" -> robot.rightClickOn(await(words.get(1)));
             case "write" -> robot.clickOn(await(words.get(1))).write(words.get(2));
             case "type" -> {
@@ -158,6 +164,13 @@ final class ConsoleRobot {
                 .orElse("");
     }
 
+    private String texts(String selector) {
+        return robot.lookup(selector).queryAll().stream()
+                .filter(node -> node instanceof Labeled && isShown(node))
+                .map(node -> ((Labeled) node).getText())
+                .collect(Collectors.joining("|"));
+    }
+
     private Optional<Node> findVisible(String selector) {
         return robot.lookup(selector).queryAll().stream()
                 .filter(ConsoleRobot::isShown)
@@ -186,6 +199,13 @@ final class ConsoleRobot {
             Screenshot.write(Window.getWindows().getFirst().getScene(), file);
             return file;
         });
+        List<String> unreadable = WaitForAsyncUtils.waitForAsyncFx(
+                1_000L * TIMEOUT_SECONDS,
+                () -> Windows.unreadableTexts(
+                        Window.getWindows().getFirst().getScene().getRoot()));
+        if (!unreadable.isEmpty()) {
+            throw new IllegalStateException("these texts are cut off: " + unreadable);
+        }
     }
 
     private List<String> visibleTexts() {

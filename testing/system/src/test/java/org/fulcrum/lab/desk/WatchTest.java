@@ -68,7 +68,9 @@ class WatchTest {
             Instant death = Instant.now();
             console.read("#card-n2 .loss-count", "2 programs lost");
             console.read(".toast", "n2 has died.");
-            console.read("#attention-lost-n2 .attention-text", "2 programs were lost with n2: sleep of job ");
+            console.read("#attention-lost-n2 .attention-text", "2 programs were lost with n2");
+            console.type("#attention-lost-n2 .attention-text", "SPACE");
+            console.read("#attention-lost-n2 .attention-details", "sleep of job ");
             console.read("#figure-nodes", "2 of 3, 1 dead");
             console.awaitGone(chip(first));
             console.picture(ConsoleAtDesk.PICTURES.resolve("real-death.png"));

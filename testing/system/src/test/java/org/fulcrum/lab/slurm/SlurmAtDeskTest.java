@@ -56,9 +56,10 @@ class SlurmAtDeskTest extends SlurmSite {
             console.read("#step-n2", "job");
             console.pictures("reboot-plan");
             console.type("#reboot-confirm", "SPACE");
-            console.read("#step-n2", "of 4");
-            console.read("#reboot-headline", "1 of 2 nodes are done");
+            console.awaitGone("#reboot-confirm");
+            console.read("#task-reboot-status", "1 of 2 nodes are done. Expected end");
             console.pictures("reboot-running");
+            console.type("#task-reboot-details", "SPACE");
             console.read("#reboot-state", "done");
             console.read(".reboot-row.of-job .reboot-name", "slurm/");
             console.pictures("reboot-done");
@@ -124,7 +125,8 @@ class SlurmAtDeskTest extends SlurmSite {
             release();
             console.read("#job-" + id, "PartitionDown");
             console.press("#screen-overview");
-            console.read("#attention-handover-" + id + " .attention-text", "PartitionDown");
+            console.press("#attention-handover-" + id + " .attention-text");
+            console.read("#attention-handover-" + id + " .attention-details", "PartitionDown");
             console.pictures("handover");
 
             console.press("#attention-handover-" + id + " .button");
@@ -167,7 +169,8 @@ class SlurmAtDeskTest extends SlurmSite {
 
             lab.on("n1");
             lab.on("n2");
-            console.read("#attention-lost-n1 .attention-text", job.name() + " trial");
+            console.press("#attention-lost-n1 .attention-text");
+            console.read("#attention-lost-n1 .attention-details", job.name() + " trial");
             console.pictures("lost-job");
             assertEquals("n1", run("fulcrum events --csv | awk -F, '$2 == \"death\" { print $3 }'"));
             assertContains(job.name() + " trial", run("fulcrum events --csv | grep ,loss,"));

@@ -219,6 +219,11 @@ final class DetailsFetcher {
     /** An outdated answer must not say that the machine is safe to switch off. */
     private static HomeJobs withoutYes(HomeJobs answer) {
         return new HomeJobs(
-                answer.jobs(), answer.obstacles(), answer.switchOff().filter(known -> !known.safe()), answer.traits());
+                answer.jobs(),
+                answer.obstacles(),
+                answer.switchOff().filter(known -> !known.safe()),
+                answer.traits(),
+                answer.obstacleKinds(),
+                answer.restarts());
     }
 }

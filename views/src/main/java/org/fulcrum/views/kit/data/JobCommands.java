@@ -22,6 +22,9 @@ public interface JobCommands {
     /** Shows the map and continues the current mouse drag there. Must be called when a drag is detected. */
     void dragJob(String id);
 
+    /** Writes a checkpoint of a protected job now, and shows a notice with the result. */
+    void checkpoint(String id);
+
     /** Cancels the move, the handover or the resume of a job. */
     void cancelMove(String id);
 

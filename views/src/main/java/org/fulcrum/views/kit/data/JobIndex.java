@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -20,6 +21,7 @@ import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 
 /** Finds the jobs of one snapshot. Immutable. */
 public final class JobIndex {
@@ -30,7 +32,10 @@ public final class JobIndex {
     private final Map<String, HomeJobs> reports;
     private final Map<String, JobSnapshot> former;
     private final List<JobEntry> stored;
+    private final List<JobEntry> unprotected;
+    private final long runningCount;
     private final boolean canStore;
+    private final Map<String, HomeJobs.Restart> restarts = new HashMap<>();
     private final Map<String, JobEntry> byId = new LinkedHashMap<>();
     private final Map<String, JobEntry> byWholeId = new LinkedHashMap<>();
     private final Map<ProcessKey, Membership> byProcess = new HashMap<>();
@@ -65,6 +70,18 @@ public final class JobIndex {
                         job -> job.job().image().orElseThrow().since()))
                 .toList();
         canStore = reports.values().stream().anyMatch(report -> report.traits().canStore());
+        unprotected = byWholeId.values().stream()
+                .filter(job -> job.job()
+                        .checkpoints()
+                        .filter(known -> !known.problem().isEmpty())
+                        .isPresent())
+                .toList();
+        runningCount = byWholeId.values().stream()
+                .filter(job -> !job.hasEnded() && !job.isStored())
+                .count();
+        reports.forEach((home, report) -> report.restarts().stream()
+                .filter(_ -> !isDown.test(home))
+                .forEach(restart -> restarts.put(restart.jobId(), restart)));
     }
 
     private void linkParts() {
@@ -141,6 +158,42 @@ public final class JobIndex {
     /** Returns the stored jobs, the oldest first. The first stored part stands for its job. */
     public List<JobEntry> stored() {
         return stored;
+    }
+
+    /** Returns the number of whole jobs that have processes. */
+    public long runningCount() {
+        return runningCount;
+    }
+
+    /** Returns the jobs whose users have asked for protection, and whose latest checkpoint has failed. */
+    public List<JobEntry> withFailedCheckpoints() {
+        return unprotected;
+    }
+
+    /** Returns when a protected job of an absent node will restart. */
+    public Optional<HomeJobs.Restart> restartOf(String id) {
+        return Optional.ofNullable(restarts.get(id));
+    }
+
+    /** Returns the last report about a job of a node that no longer answers. */
+    Optional<JobSnapshot> lastReport(String id, String home) {
+        return Stream.ofNullable(reports.get(home))
+                .flatMap(report -> report.jobs().stream())
+                .filter(job -> job.key().id().equals(id))
+                .findFirst()
+                .or(() -> Optional.ofNullable(former.get(id)));
+    }
+
+    /** Returns the kind of the obstacle of a job or a part. */
+    Optional<ObstacleKind> obstacleKind(JobEntry job) {
+        return Optional.ofNullable(reports.get(job.home()))
+                .map(report -> report.obstacleKinds().get(job.id()))
+                .flatMap(ObstacleKind::named);
+    }
+
+    /** Returns the number of nodes that have reported their jobs. */
+    public int reportCount() {
+        return reports.size();
     }
 
     /** Returns the traits of a node. */

@@ -30,6 +30,13 @@ public record Notice(Tone tone, String text, Optional<Action> action) {
      */
     public record Action(String label, Runnable callback) {}
 
+    /**
+     * A question before an action that cannot be undone.
+     *
+     * @param text the consequences of the action
+     */
+    public record Question(String title, String text, Action action) {}
+
     /** Shows notices. Must be used on the JavaFX thread. */
     @FunctionalInterface
     public interface Board {
@@ -38,6 +45,11 @@ public record Notice(Tone tone, String text, Optional<Action> action) {
 
         /** Removes a notice that no longer holds. */
         default void withdraw(Notice notice) {}
+
+        /** Runs the action of a question only if the user confirms it. */
+        default void ask(Question question) {
+            show(new Notice(Tone.WARNING, question.title + " " + question.text, Optional.of(question.action)));
+        }
     }
 
     /** Returns a notice without a button. */

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeLoss;
@@ -18,10 +19,16 @@ public final class OutageText {
     /**
      * A job whose home has failed, or a single program.
      *
+     * @param jobId empty for a single program
      * @param name short name for use in a sentence
      * @param line one line of a list, with the user
      */
-    public record Unit(boolean isJob, String name, String line) {}
+    public record Unit(String jobId, String name, String line) {
+        /** Returns whether the unit is a whole job. */
+        public boolean isJob() {
+            return !jobId.isEmpty();
+        }
+    }
 
     private OutageText() {}
 
@@ -42,7 +49,7 @@ public final class OutageText {
 
     private static Unit unitOf(JobName job, String user) {
         String name = Formats.job(job.name(), job.command());
-        return new Unit(true, Formats.jobOf(name, user), "job " + name + "  " + PlainText.of(user));
+        return new Unit(job.id(), Formats.jobOf(name, user), "job " + name + "  " + PlainText.of(user));
     }
 
     private static Unit unitOf(NodeLoss.Program program, Optional<JobName> job) {
@@ -51,7 +58,7 @@ public final class OutageText {
                         known -> " of " + Formats.jobOf(Formats.job(known.name(), known.command()), program.user()))
                 .orElse("");
         return new Unit(
-                false,
+                "",
                 (command.isEmpty() ? program.key().toString() : command.split(" ", 2)[0]) + ofJob,
                 program.key() + (program.user().isEmpty() || job.isPresent() ? "" : "  " + PlainText.of(program.user()))
                         + "  " + command + ofJob);
@@ -85,8 +92,25 @@ public final class OutageText {
 
     /** Returns the numbers of a loss, such as {@code 1 job lost, 2 unreachable}; empty if there are none. */
     public static String programs(NodeLoss loss) {
-        List<Unit> lost = lost(loss);
-        List<Unit> unreachable = unreachable(loss);
+        return programs(lost(loss), unreachable(loss));
+    }
+
+    /** Does the same, and counts the jobs that continue from their checkpoints separately. */
+    public static String programs(NodeLoss loss, Predicate<Unit> continues) {
+        long restarts = Stream.concat(lost(loss).stream(), unreachable(loss).stream())
+                .filter(continues)
+                .count();
+        String others = programs(
+                lost(loss).stream().filter(continues.negate()).toList(),
+                unreachable(loss).stream().filter(continues.negate()).toList());
+        return restarts == 0
+                ? others
+                : others.isEmpty()
+                        ? Formats.quantity(restarts, "job") + " protected"
+                        : others + ", " + restarts + " protected";
+    }
+
+    private static String programs(List<Unit> lost, List<Unit> unreachable) {
         if (lost.isEmpty()) {
             return unreachable.isEmpty() ? "" : count(unreachable) + " unreachable";
         }

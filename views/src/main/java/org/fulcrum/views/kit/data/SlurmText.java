@@ -3,11 +3,15 @@ package org.fulcrum.views.kit.data;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 
 /** Describes Slurm's nodes and jobs. Does not use JavaFX. */
 public final class SlurmText {
+    private static final Pattern CLOSED =
+            Pattern.compile("drain|(?<!powered_|powering_|power_)down|fail|maint|not_responding");
+
     private SlurmText() {}
 
     /** Returns the allocated processors and memory, such as {@code 2 of 4 CPUs, 400 MiB}. */
@@ -22,6 +26,11 @@ public final class SlurmText {
                 node.state() + ": " + allocation(node) + (node.reason().isEmpty() ? "" : "; " + node.reason()));
     }
 
+    /** Returns whether Slurm starts jobs on a node, as soon as the node has room. */
+    public static boolean startsJobs(SlurmOverview.Node node) {
+        return !CLOSED.matcher(node.state()).find();
+    }
+
     /** Returns the name of a job, such as {@code slurm/120_3 render}. */
     public static String name(SlurmOverview.Job job) {
         return PlainText.of(("slurm/" + job.handle() + " " + job.name()).strip());
@@ -29,8 +38,13 @@ public final class SlurmText {
 
     /** Returns the remaining time of a job, such as {@code 25 min left}. */
     public static String remaining(Optional<Instant> end, Instant now) {
+        return span(end, now) + (end.isPresent() ? " left" : "");
+    }
+
+    /** Returns the same without the word "left". */
+    public static String span(Optional<Instant> end, Instant now) {
         return end.map(time -> Math.max(0, Duration.between(now, time).toMillis()))
-                .map(millis -> shortSpan(Duration.ofMillis(millis)) + " left")
+                .map(millis -> shortSpan(Duration.ofMillis(millis)))
                 .orElse("no limit");
     }
 

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -91,7 +92,13 @@ public final class SnapshotIndex {
         }
         awayCount = away;
         jobs = new JobIndex(snapshot, details, this::isDown);
-        slurm = new SlurmIndex(details.slurm(), jobs);
+        slurm = new SlurmIndex(
+                details.slurm(),
+                jobs,
+                losses.keySet().stream()
+                        .filter(this::isDown)
+                        .map(SlurmOverview::slurmName)
+                        .collect(Collectors.toSet()));
         runningCount = programsByNode.values().stream().mapToInt(List::size).sum();
         programsByNode.replaceAll((node, programs) -> List.copyOf(programs));
         awayByHome.replaceAll((node, programs) -> List.copyOf(programs));

@@ -1,10 +1,12 @@
 package org.fulcrum.views.kit.table;
 
+import java.util.function.BooleanSupplier;
 import javafx.geometry.HPos;
 import javafx.geometry.VPos;
 import javafx.scene.control.TableCell;
 import javafx.scene.control.skin.TableCellSkin;
 import javafx.scene.text.Text;
+import org.fulcrum.views.kit.FullTexts;
 
 /**
  * Skin of a table cell with one line of text. With the standard skin, each new text causes a layout pass and a CSS pass
@@ -22,6 +24,8 @@ final class SingleLineCellSkin<T> extends TableCellSkin<T, String> {
         line.fillProperty().bind(cell.textFillProperty());
         line.fontProperty().bind(cell.fontProperty());
         getChildren().setAll(line);
+        cell.getProperties().put(FullTexts.IS_CUT_OFF, (BooleanSupplier)
+                () -> !line.getText().equals(shown));
         cell.setClip(null); // the text is shortened instead
         unregisterChangeListeners(cell.textProperty());
         registerChangeListener(cell.textProperty(), text -> place());

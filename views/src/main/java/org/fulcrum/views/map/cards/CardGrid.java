@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import javafx.geometry.Bounds;
 import org.fulcrum.views.kit.table.ListSync;
+import org.fulcrum.views.map.model.MapCard;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.Zoom;
 
@@ -33,7 +34,7 @@ public final class CardGrid extends NodeGrid {
     }
 
     @Override
-    void show(List<MapModel.Card> latest, double width, CardLayout wanted) {
+    void show(List<MapCard> latest, double width, CardLayout wanted) {
         if (!model.isHeld() || !layout.equals(Optional.of(wanted))) {
             heights.clear();
         }

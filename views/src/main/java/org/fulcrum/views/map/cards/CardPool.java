@@ -18,6 +18,8 @@ import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.JobIndex;
 import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.map.model.MapCard;
+import org.fulcrum.views.map.model.MapDrag;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.Trouble;
 
@@ -35,6 +37,7 @@ public final class CardPool {
     private final Map<JobKey, JobChip> jobChips = new HashMap<>();
     private final Set<String> current = new HashSet<>();
     private final Set<ProcessKey> looseChips = new HashSet<>();
+    private int minChips;
     private int maxChips = CardLayout.MAX_CHIP_ROWS;
 
     private long sinceSnapshotMillis;
@@ -50,8 +53,11 @@ public final class CardPool {
         this.newChip = newChip;
     }
 
-    /** Marks all cards as outdated, because the model has changed. */
-    public void beginUpdate(long since, int chipsPerCard) {
+    /**
+     * Marks all cards as outdated, because the model has changed. Each card has at least {@code placesPerCard} places.
+     */
+    public void beginUpdate(long since, int placesPerCard, int chipsPerCard) {
+        minChips = placesPerCard;
         sinceSnapshotMillis = since;
         current.clear();
         looseChips.clear();
@@ -59,7 +65,7 @@ public final class CardPool {
     }
 
     /** Returns the up-to-date control for a card. */
-    public NodeCard control(MapModel.Card card) {
+    public NodeCard control(MapCard card) {
         boolean isNew = !cards.containsKey(card.name());
         NodeCard control = cards.computeIfAbsent(card.name(), newCard);
         if (current.add(card.name())) {
@@ -69,7 +75,9 @@ public final class CardPool {
             boolean showsMemory = Trouble.lacksMemory(card.node());
             control.slots()
                     .limit(
-                            model.isHeld() && !isNew && !model.hasFixedCards() ? control.capacity() : maxChips,
+                            model.isHeld() && !isNew && !model.hasFixedCards()
+                                    ? Math.max(minChips, control.capacity())
+                                    : maxChips,
                             showsMemory);
             control.slots()
                     .update(
@@ -94,14 +102,24 @@ public final class CardPool {
             control.showMarks(model.nodes().contains(card.name()), model.refusesDrag(card.node()));
             control.highlight(model.drag()
                     .filter(drag -> drag.over().equals(Optional.of(card.name())))
-                    .flatMap(MapModel.Drag::preflight));
+                    .flatMap(MapDrag::preflight));
             control.updateAge(sinceSnapshotMillis);
         }
         return control;
     }
 
+    /** Returns the number of chips of the fullest card. */
+    public int maxChipsOfACard() {
+        return model.shown().stream()
+                .flatMapToInt(cluster -> model.cards().stream()
+                        .mapToInt(card -> subjects(card, cluster.jobs()).size()
+                                + cluster.slurm().unmanagedOn(card.name()).size()))
+                .max()
+                .orElse(0);
+    }
+
     /** Returns what gets a chip. The total of a job stands for those of its processes that run at home. */
-    private static List<ProcessSnapshot> subjects(MapModel.Card card, JobIndex jobs) {
+    private static List<ProcessSnapshot> subjects(MapCard card, JobIndex jobs) {
         List<ProcessSnapshot> subjects = new ArrayList<>();
         jobs.groupsAt(card.name()).forEach(job -> subjects.add(job.total()));
         Set<String> usersWithJobs = subjects.stream().map(ProcessSnapshot::user).collect(Collectors.toSet());

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.MoveProgress;
+import org.fulcrum.views.kit.data.BlockedJob;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
@@ -85,7 +86,10 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
                     model.access().refusalForProgramsOf(job.job().user()).isEmpty()
                             && (!job.isStored() || move.isPresent()),
                     showsMemory,
-                    job.isStored() ? "" : job.job().obstacle(),
+                    model.shown()
+                            .flatMap(cluster -> BlockedJob.of(cluster, job))
+                            .map(BlockedJob::text)
+                            .orElse(""),
                     progress);
         }
 

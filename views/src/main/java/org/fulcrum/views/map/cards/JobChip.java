@@ -10,16 +10,19 @@ import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
-import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.ProtectionText;
 import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
+import org.fulcrum.views.map.model.MapDrag;
 import org.fulcrum.views.map.model.MapModel;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
-/** Chip of a job or a part, on the card of its home or on the shelf. Shows its name, user and number of processes. */
+/**
+ * Chip of a job or a part, on the card of its home or on the shelf. Shows its name, user and number of processes. Its
+ * colour shows its state.
+ */
 public final class JobChip extends Chip {
     /** Below this width, a chip with a remaining time shows only the id, the name and the note. */
     private static final double NARROW_WIDTH = 400;
@@ -28,18 +31,20 @@ public final class JobChip extends Chip {
     private static final PseudoClass SIBLING = PseudoClass.getPseudoClass("sibling");
 
     private static final PseudoClass AT_RISK = PseudoClass.getPseudoClass("at-risk");
+    private static final PseudoClass BLOCKED = PseudoClass.getPseudoClass("blocked");
 
     private final String jobId;
     private final FontIcon chevron = new FontIcon(Feather.CHEVRON_RIGHT);
     private final FontIcon shield = new FontIcon(Feather.SHIELD);
+    private final FontIcon kind = new FontIcon(Feather.LAYERS);
     private final Label count = new Label();
     private String name = "";
     private boolean hasTime;
 
     /** Creates an empty chip. */
-    public JobChip(JobKey job, HomePalette palette) {
+    public JobChip(JobKey job) {
         boolean isStored = job.pid() == 0;
-        String colour = isStored ? "stored" : palette.styleClass(job.home());
+        String colour = isStored ? "stored" : "running";
         jobId = job.id();
         setId((isStored ? "stored-" : "job-") + job.id());
         getStyleClass().add("job-chip");
@@ -47,7 +52,7 @@ public final class JobChip extends Chip {
                 isStored
                         ? "Enter resumes the job, M chooses its node, I shows its page"
                         : "Enter opens the job, M migrates it, S hibernates it, I shows its page");
-        count.setGraphic(new FontIcon(isStored ? Feather.ARCHIVE : Feather.LAYERS));
+        count.setGraphic(kind);
         count.getStyleClass().addAll("home-badge", colour);
         count.setMinWidth(USE_PREF_SIZE);
         layOut(colour, isStored ? new Node[] {count} : new Node[] {count, chevron, shield});
@@ -87,6 +92,7 @@ public final class JobChip extends Chip {
         name = job.isStored() ? job.name() : job.nameWithPart();
         State state = State.of(model, job, showsMemory || job.isStored());
         count.setText(job.isStored() ? "" : Formats.count(job.job().members().size()));
+        kind.setIconCode(job.isStored() ? Feather.ARCHIVE : job.hasParts() ? Feather.LINK : Feather.LAYERS);
         chevron.setIconCode(isOpen ? Feather.CHEVRON_DOWN : Feather.CHEVRON_RIGHT);
         show(
                 name,
@@ -108,9 +114,16 @@ public final class JobChip extends Chip {
         fitToWidth();
         pseudoClassStateChanged(SELECTED, isOpen);
         pseudoClassStateChanged(PART, job.hasParts());
-        pseudoClassStateChanged(SIBLING, !isOpen && model.isPartOfOpenJob(job));
+        pseudoClassStateChanged(SIBLING, !isOpen && (model.isPartOfOpenJob(job) || model.isPointedAt(job)));
+        pseudoClassStateChanged(BLOCKED, !state.obstacle().isEmpty() && !state.isMoving());
+        pseudoClassStateChanged(
+                AT_RISK,
+                job.job()
+                        .checkpoints()
+                        .filter(known -> !known.problem().isEmpty())
+                        .isPresent());
         showDragged(model.drag()
-                .flatMap(MapModel.Drag::job)
+                .flatMap(MapDrag::job)
                 .filter(dragged -> dragged.id().equals(jobId))
                 .isPresent());
         setAccessibleText("job " + name + " of " + user + ", " + place + time + (wait.isEmpty() ? "" : ", " + wait)

@@ -16,7 +16,7 @@ import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.LoadBar;
 import org.fulcrum.views.kit.SiteBadge;
 import org.fulcrum.views.map.model.LaneText;
-import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MapLane;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
@@ -100,7 +100,7 @@ public final class LaneHeader extends VBox {
     }
 
     /** Shows the latest information about the site. A short header has its figures only in the tooltip. */
-    void show(SiteSnapshot latest, MapModel.Lane lane, boolean isShort) {
+    void show(SiteSnapshot latest, MapLane lane, boolean isShort) {
         figures.setVisible(!isShort);
         summary.setText(LaneText.accessible(latest));
         icon.setIconCode(latest.local() ? Feather.HOME : Feather.GLOBE);

@@ -1,10 +1,14 @@
 package org.fulcrum.views.map.cards;
 
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
+import javafx.scene.Node;
 import javafx.scene.control.Button;
 import javafx.scene.control.Label;
 import javafx.scene.layout.HBox;
@@ -12,8 +16,9 @@ import javafx.scene.layout.VBox;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobOutlook;
 import org.fulcrum.views.kit.data.OutageText;
-import org.jspecify.annotations.Nullable;
+import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
 
@@ -22,6 +27,7 @@ final class LossList extends VBox {
     private static final PseudoClass NOT_RESPONDING = PseudoClass.getPseudoClass("not-responding");
     private static final double HEAD_HEIGHT = 34;
     private static final double LINE_HEIGHT = 20;
+    private static final double OUTLOOK_HEIGHT = 16;
     private static final int MAX_LINES = 8;
 
     private final ZoneId zone;
@@ -29,7 +35,7 @@ final class LossList extends VBox {
     private final Button dismiss = new Button("Dismiss");
     private final Label since = line("caption", "");
     private final VBox lines = new VBox();
-    private @Nullable NodeLoss shown;
+    private List<Object> shown = List.of();
 
     LossList(ZoneId zone, Runnable onDismiss) {
         this.zone = zone;
@@ -45,22 +51,31 @@ final class LossList extends VBox {
 
     /** Returns the height of the list for a loss, in pixels. */
     static double heightFor(NodeLoss loss) {
-        return HEAD_HEIGHT
-                + LINE_HEIGHT
-                        * (1
-                                + Math.min(
-                                        OutageText.lost(loss).size()
-                                                + OutageText.unreachable(loss).size(),
-                                        MAX_LINES + 1));
+        int units = OutageText.lost(loss).size() + OutageText.unreachable(loss).size();
+        long jobs = units(loss).stream()
+                .limit(MAX_LINES)
+                .filter(OutageText.Unit::isJob)
+                .count();
+        return HEAD_HEIGHT + LINE_HEIGHT * (1 + Math.min(units, MAX_LINES + 1)) + OUTLOOK_HEIGHT * jobs;
     }
 
-    void show(NodeLoss loss, boolean canDismiss) {
+    private static List<OutageText.Unit> units(NodeLoss loss) {
+        return Stream.concat(OutageText.lost(loss).stream(), OutageText.unreachable(loss).stream())
+                .toList();
+    }
+
+    void show(NodeLoss loss, SnapshotIndex cluster, boolean canDismiss) {
         dismiss.setVisible(canDismiss);
-        if (loss.equals(shown)) {
+        Map<OutageText.Unit, JobOutlook> outlooks = new HashMap<>();
+        units(loss).stream()
+                .filter(OutageText.Unit::isJob)
+                .forEach(job -> outlooks.put(job, JobOutlook.of(cluster, loss, job, zone)));
+        if (shown.equals(List.of(loss, outlooks))) {
             return;
         }
-        shown = loss;
-        String programs = OutageText.programs(loss);
+        shown = List.of(loss, outlooks);
+        String programs = OutageText.programs(
+                loss, unit -> outlooks.containsKey(unit) && outlooks.get(unit).continues());
         count.setText(programs.isEmpty() ? "No program was lost" : programs);
         count.setTooltip(Controls.tooltip(count.getText()));
         count.pseudoClassStateChanged(
@@ -70,17 +85,23 @@ final class LossList extends VBox {
         List<OutageText.Unit> lost = OutageText.lost(loss);
         lines.getChildren()
                 .setAll(Controls.lines(
-                        Stream.concat(lost.stream(), OutageText.unreachable(loss).stream())
-                                .toList(),
+                        units(loss),
                         MAX_LINES,
-                        unit -> line(unit, lost.contains(unit)),
+                        unit -> line(unit, lost.contains(unit), Optional.ofNullable(outlooks.get(unit))),
                         more -> line("caption", "and " + more + " more")));
     }
 
-    private static Label line(OutageText.Unit unit, boolean lost) {
-        Label label = line(lost ? "lost-program" : "unreachable-program", unit.line());
-        label.setGraphic(new FontIcon(lost ? Feather.X_OCTAGON : Feather.WIFI_OFF));
-        return label;
+    private static Node line(OutageText.Unit unit, boolean lost, Optional<JobOutlook> outlook) {
+        boolean continues = outlook.filter(JobOutlook::continues).isPresent();
+        Label label =
+                line(continues ? "restarting-program" : lost ? "lost-program" : "unreachable-program", unit.line());
+        label.setGraphic(new FontIcon(continues ? Feather.SHIELD : lost ? Feather.X_OCTAGON : Feather.WIFI_OFF));
+        return outlook.<Node>map(known -> {
+                    Label text = Controls.label("loss-outlook", known.text());
+                    text.setMinHeight(OUTLOOK_HEIGHT);
+                    return new VBox(label, text);
+                })
+                .orElse(label);
     }
 
     private static Label line(String styleClass, String text) {

@@ -33,7 +33,7 @@ import org.fulcrum.views.kit.data.LocalSite;
 import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.data.SwitchOff;
-import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MapCard;
 import org.fulcrum.views.map.model.NodeText;
 import org.fulcrum.views.map.model.Preflight;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,7 @@ public final class NodeCard extends VBox implements NodeControl {
     private final Label rebootNote = Controls.label("reboot-note");
     private final HBox footer = new HBox(more, Controls.space(), rebootNote);
     private final Rectangle clip = new Rectangle();
-    private MapModel.@Nullable Card shown;
+    private @Nullable MapCard shown;
     private List<Optional<Region>> content = List.of();
     private int total;
     private int chipColumns = 1;
@@ -127,7 +127,7 @@ public final class NodeCard extends VBox implements NodeControl {
     }
 
     /** Returns the height of a card with a number of rows of chips, in pixels. */
-    public static double heightFor(MapModel.Card card, int rows) {
+    public static double heightFor(MapCard card, int rows) {
         double own = card.isAbsent()
                 ? FRAME_HEIGHT + (card.off().isPresent() ? OFF_HEIGHT : 0)
                 : frameHeight(card.slurm().isPresent()) + rows * ChipArea.ROW_HEIGHT;
@@ -148,7 +148,7 @@ public final class NodeCard extends VBox implements NodeControl {
     }
 
     /** Shows the latest information about the node. */
-    void show(MapModel.Card card, SnapshotIndex cluster, boolean takesOrders) {
+    void show(MapCard card, SnapshotIndex cluster, boolean takesOrders) {
         NodeSnapshot node = card.node();
         shown = card;
         boolean drained = node.availability().state() == NodeAvailability.State.DRAINED;
@@ -165,7 +165,8 @@ public final class NodeCard extends VBox implements NodeControl {
         List.of(facts, chips, footer).forEach(part -> part.setVisible(!card.isAbsent()));
         maintain.setVisible(takesOrders && !card.isAbsent() && LocalSite.contains(cluster, node));
         facts.show(card, cluster);
-        showOutage(card, takesOrders && cluster.access().refusalForNodes().isEmpty());
+        showOutage(
+                card, cluster, takesOrders && cluster.access().refusalForNodes().isEmpty());
         setAccessibleText(
                 card.isAbsent()
                         ? "node " + name + ", "
@@ -176,7 +177,7 @@ public final class NodeCard extends VBox implements NodeControl {
                                         .orElse(""));
     }
 
-    private void showOutage(MapModel.Card card, boolean canDismiss) {
+    private void showOutage(MapCard card, SnapshotIndex cluster, boolean canDismiss) {
         deadBadge.setVisible(card.isAbsent());
         deadBadge.setText(card.off().isPresent() ? "off" : card.downWord());
         deadBadge.pseudoClassStateChanged(NOT_RESPONDING, card.isNotResponding());
@@ -190,7 +191,7 @@ public final class NodeCard extends VBox implements NodeControl {
                                                 + PlainText.of("Ordered by " + off.orderedBy()
                                                         + (off.reason().isEmpty() ? "" : ": " + off.reason())))));
         losses.setVisible(card.loss().isPresent());
-        card.loss().ifPresent(loss -> losses.show(loss, canDismiss));
+        card.loss().ifPresent(loss -> losses.show(loss, cluster, canDismiss));
         pseudoClassStateChanged(NOT_RESPONDING, card.isNotResponding());
         pseudoClassStateChanged(DEAD, card.loss().isPresent());
         pseudoClassStateChanged(OFF, card.off().isPresent());

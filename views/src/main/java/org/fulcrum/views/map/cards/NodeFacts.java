@@ -22,7 +22,7 @@ import org.fulcrum.views.kit.Term;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
-import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MapCard;
 import org.fulcrum.views.map.model.NodeText;
 
 /** The figures on the card of a node: speed, guests, processors, memory, pressure, and the state in Slurm. */
@@ -85,7 +85,7 @@ final class NodeFacts extends GridPane {
         return LINE_HEIGHT * (hasSlurm ? LINES + 1 : LINES);
     }
 
-    void show(MapModel.Card card, SnapshotIndex cluster) {
+    void show(MapCard card, SnapshotIndex cluster) {
         NodeSnapshot node = card.node();
         processors.setText(Formats.processors(node.cpuCount(), node.cpuMegahertz()) + ",");
         speed.setText(Formats.speed(node.speed()));

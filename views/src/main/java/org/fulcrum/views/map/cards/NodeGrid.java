@@ -9,14 +9,14 @@ import javafx.geometry.BoundingBox;
 import javafx.geometry.Bounds;
 import javafx.geometry.Point2D;
 import javafx.scene.layout.Pane;
-import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MapCard;
 
 /**
  * The nodes of one lane in rows of equal cells. The grid has the height of all rows, but draws only the visible rows.
  * All coordinates are those of the grid.
  */
 public abstract class NodeGrid extends Pane {
-    private List<MapModel.Card> cards = List.of();
+    private List<MapCard> cards = List.of();
     private int columns = 1;
     private double cellWidth;
     private double gap;
@@ -30,17 +30,13 @@ public abstract class NodeGrid extends Pane {
      * @param width width of the grid
      * @param layout the sizes of cards
      */
-    abstract void show(List<MapModel.Card> latest, double width, CardLayout layout);
+    abstract void show(List<MapCard> latest, double width, CardLayout layout);
 
     /** Draws the cells between two heights. */
     public abstract void showRange(double top, double bottom);
 
     final void arrange(
-            List<MapModel.Card> latest,
-            double width,
-            int columnCount,
-            double cellGap,
-            ToDoubleFunction<MapModel.Card> height) {
+            List<MapCard> latest, double width, int columnCount, double cellGap, ToDoubleFunction<MapCard> height) {
         cards = latest;
         columns = columnCount;
         gap = cellGap;
@@ -63,7 +59,7 @@ public abstract class NodeGrid extends Pane {
         return Math.max(1, (int) ((width + gap) / (minCellWidth + gap)));
     }
 
-    final List<MapModel.Card> cards() {
+    final List<MapCard> cards() {
         return cards;
     }
 

@@ -9,7 +9,7 @@ import javafx.scene.control.Label;
 import javafx.scene.layout.VBox;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.table.ListSync;
-import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MapLane;
 import org.fulcrum.views.map.model.Zoom;
 
 /** Lane of one site on the map: a header, and the site's nodes. If there is only one site, there is no header. */
@@ -32,7 +32,7 @@ public final class SiteLane extends VBox {
     }
 
     /** Shows the latest information about the site and its nodes, in a lane of the given width. */
-    public void show(MapModel.Lane lane, Zoom zoom, double width, CardLayout layout) {
+    public void show(MapLane lane, Zoom zoom, double width, CardLayout layout) {
         grid = zoom == Zoom.CARDS ? cardGrid : tileGrid;
         if (zoom != Zoom.CARDS) {
             cardGrid.getChildren().clear();

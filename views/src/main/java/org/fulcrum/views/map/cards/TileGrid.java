@@ -11,6 +11,8 @@ import javafx.scene.input.MouseButton;
 import javafx.scene.input.MouseEvent;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
+import org.fulcrum.views.map.model.MapCard;
+import org.fulcrum.views.map.model.MapDrag;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.NodeText;
 import org.fulcrum.views.map.model.Zoom;
@@ -64,7 +66,7 @@ public final class TileGrid extends NodeGrid implements NodeControl {
     }
 
     @Override
-    void show(List<MapModel.Card> latest, double width, CardLayout layout) {
+    void show(List<MapCard> latest, double width, CardLayout layout) {
         boolean large = model.zoom() == Zoom.LARGE_TILES;
         int longest =
                 latest.stream().mapToInt(card -> card.name().length()).max().orElse(0);
@@ -123,14 +125,14 @@ public final class TileGrid extends NodeGrid implements NodeControl {
         graphics.clearRect(0, 0, gridWidth, height);
         graphics.translate(0, -top);
         boolean large = model.zoom() == Zoom.LARGE_TILES;
-        String target = model.drag().flatMap(MapModel.Drag::over).orElse("");
+        String target = model.drag().flatMap(MapDrag::over).orElse("");
         cellsBetween(drawnTop, drawnBottom).forEach(index -> {
-            MapModel.Card card = cards().get(index);
+            MapCard card = cards().get(index);
             graphics.setGlobalAlpha(model.refusesDrag(card.node()) ? REFUSING_OPACITY : 1);
             painter.draw(graphics, cell(index), card, large, sinceSnapshotMillis);
             graphics.setGlobalAlpha(1);
             if (card.name().equals(target)) {
-                painter.mark(graphics, cell(index), model.drag().flatMap(MapModel.Drag::preflight));
+                painter.mark(graphics, cell(index), model.drag().flatMap(MapDrag::preflight));
             } else if (card.name().equals(choice.selected()) || model.nodes().contains(card.name())) {
                 painter.mark(graphics, cell(index), Optional.empty());
             }

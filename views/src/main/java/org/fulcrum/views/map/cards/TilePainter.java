@@ -21,7 +21,7 @@ import org.fulcrum.views.kit.LoadBar;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.OutageText;
-import org.fulcrum.views.map.model.MapModel;
+import org.fulcrum.views.map.model.MapCard;
 import org.fulcrum.views.map.model.NodeText;
 import org.fulcrum.views.map.model.Preflight;
 import org.fulcrum.views.map.model.Trouble;
@@ -89,7 +89,7 @@ final class TilePainter {
     }
 
     /** Draws one tile. A large tile also shows figures. */
-    void draw(GraphicsContext canvas, Bounds at, MapModel.Card card, boolean large, long sinceSnapshotMillis) {
+    void draw(GraphicsContext canvas, Bounds at, MapCard card, boolean large, long sinceSnapshotMillis) {
         NodeSnapshot node = card.node();
         boolean dead = card.trouble() == Trouble.DEAD;
         boolean off = card.off().isPresent();
@@ -158,7 +158,7 @@ final class TilePainter {
         canvas.fillRect(at.getMaxX() - EDGE, at.getMinY(), EDGE, at.getHeight());
     }
 
-    private static Ink ground(MapModel.Card card) {
+    private static Ink ground(MapCard card) {
         double demandPerCpu = card.node().demandPerCpu();
         if (demandPerCpu >= LoadBar.BUSY) {
             return demandPerCpu >= LoadBar.CROWDED ? Ink.CROWDED : Ink.BUSY;
@@ -166,7 +166,7 @@ final class TilePainter {
         return demandPerCpu < IDLE_DEMAND && card.allocatedProcessors() == 0 ? Ink.IDLE : Ink.USED;
     }
 
-    private static String programs(MapModel.Card card) {
+    private static String programs(MapCard card) {
         NodeAvailability availability = card.node().availability();
         return card.loss()
                 .map(loss -> loss.programs().isEmpty()

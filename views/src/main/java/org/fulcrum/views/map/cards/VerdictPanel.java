@@ -47,7 +47,7 @@ public final class VerdictPanel extends VBox {
         effect.setText(effectText);
         headline.setText(PreflightText.headline(preflight, node));
         icon.setIconCode(icon(preflight));
-        estimate.setText(PreflightText.estimate(preflight));
+        estimate.setText(PreflightText.estimate(preflight, node));
         reasons.getChildren().setAll(reasons(preflight));
         getChildren().setAll(headline);
         if (!effectText.isEmpty()) {

@@ -11,7 +11,7 @@ import org.fulcrum.views.kit.data.SnapshotIndex;
 public final class Admittance {
     private Admittance() {}
 
-    static boolean refuses(SnapshotIndex cluster, MapModel.Drag drag, NodeSnapshot node) {
+    static boolean refuses(SnapshotIndex cluster, MapDrag drag, NodeSnapshot node) {
         if (cluster.off(node.name()).isPresent() || drag.job().isPresent() && !LocalSite.contains(cluster, node)) {
             return true;
         }

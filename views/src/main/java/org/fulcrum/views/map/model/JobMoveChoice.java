@@ -35,6 +35,18 @@ record JobMoveChoice(JobEntry job, Destination to, boolean isForced) {
                 : jobs.move(job.job().key(), to);
     }
 
+    /** Returns the question before an order that Undo cannot take back: Slurm gives the job's CPUs to waiting jobs. */
+    Optional<Notice.Question> question(long waitingJobs, Runnable order) {
+        return Optional.of(new Notice.Question(
+                        "Hibernate " + job.wholeName() + "?",
+                        PreflightText.queueAfterHibernation(waitingJobs) + " Undo cannot give the job its CPUs back.",
+                        new Notice.Action("Hibernate", order)))
+                .filter(_ -> waitingJobs > 0
+                        && !job.isStored()
+                        && to.equals(JobCommands.STORAGE)
+                        && !job.job().slurmId().isEmpty());
+    }
+
     /** Returns the parts that the order moves. */
     List<JobEntry> parts() {
         return usesStorage() ? job.reportedParts() : List.of(job);

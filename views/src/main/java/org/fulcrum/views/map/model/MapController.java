@@ -52,7 +52,7 @@ public final class MapController {
 
     /** Applies a new snapshot. If all dragged programs have ended, the drag ends with a notice. */
     public void apply(SnapshotIndex cluster) {
-        Optional<MapModel.Drag> before = model.drag();
+        Optional<MapDrag> before = model.drag();
         model.apply(cluster);
         if (before.isPresent() && model.drag().isEmpty()) {
             showWarning(before.get().name() + " ended during the drag; nothing was moved.");
@@ -63,7 +63,7 @@ public final class MapController {
     public boolean startDrag(List<ProcessKey> keys) {
         List<ProcessSnapshot> programs = moves.movable(keys);
         if (!programs.isEmpty()) {
-            model.drag(MapModel.Drag.of(programs));
+            model.drag(MapDrag.of(programs));
         }
         return !programs.isEmpty();
     }
@@ -71,7 +71,7 @@ public final class MapController {
     /** Starts to drag a job to a new home. Returns false if the user cannot order this now. */
     public boolean startJobDrag(String id) {
         Optional<JobEntry> job = moves.movableJob(id);
-        job.map(MapModel.Drag::of).ifPresent(model::drag);
+        job.map(MapDrag::of).ifPresent(model::drag);
         return job.isPresent();
     }
 
@@ -100,7 +100,7 @@ public final class MapController {
 
     /** Ends the drag. Orders the moves to the node under the pointer, unless preflight has found them impossible. */
     public void drop() {
-        Optional<MapModel.Drag> dropped = model.drag();
+        Optional<MapDrag> dropped = model.drag();
         cancelDrag();
         dropped.ifPresent(drag -> drag.over().ifPresent(node -> {
             Preflight result = drag.preflight().orElseGet(Preflight.Checking::new);
@@ -161,25 +161,36 @@ public final class MapController {
 
     /** Orders moves to a node, unless preflight has found that they are impossible. */
     public void orderMove(List<ProcessSnapshot> programs, String node, Preflight result) {
-        if (!reportsRefusal(ProcessText.shortName(programs), node, result)) {
-            moves.move(programs.stream().map(ProcessSnapshot::key).toList(), new Destination.Node(node));
-        }
+        refusalNotice(ProcessText.shortName(programs), node, result)
+                .ifPresentOrElse(
+                        notices::show,
+                        () -> moves.move(
+                                programs.stream().map(ProcessSnapshot::key).toList(), new Destination.Node(node)));
     }
 
     /** Gives a job a new home, unless preflight has found that this is impossible. */
     public void orderMove(JobEntry job, String node, Preflight result) {
         // The refusal of a hibernation offers a remedy, and costs no pause.
-        if (node.equals(MoveCost.STORAGE) || !reportsRefusal(job.shortName(), node, result)) {
+        Optional<Notice> refusal =
+                refusalNotice(job.shortName(), node, result).filter(_ -> !node.equals(MoveCost.STORAGE));
+        if (refusal.isEmpty()) {
             moves.moveJob(job.id(), new Destination.Node(node));
+            return;
         }
+        notices.show(refusal.get());
+        new Alternatives(operator, model, moves, fxThread).offer(job, node, refusal.get(), offer -> {
+            notices.withdraw(refusal.get());
+            notices.show(offer);
+        });
     }
 
-    private boolean reportsRefusal(String name, String node, Preflight result) {
-        if (result instanceof Preflight.Answered(Verdict verdict) && !verdict.possible()) {
-            showWarning(name + " cannot move to " + node + ": " + NodeWords.cause(verdict.blockers())
-                    + ". Nothing was moved.");
-        }
-        return result.refuses();
+    private static Optional<Notice> refusalNotice(String name, String node, Preflight result) {
+        return result instanceof Preflight.Answered(Verdict verdict) && !verdict.possible()
+                ? Optional.of(Notice.of(
+                        Notice.Tone.WARNING,
+                        name + " cannot move to " + node + ": " + NodeWords.cause(verdict.blockers())
+                                + ". Nothing was moved."))
+                : Optional.empty();
     }
 
     /** Removes the outage of a node with the list of its lost programs, or a node that is off, from all consoles. */

@@ -7,16 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Activity;
-import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
-import org.fulcrum.runtime.api.OffNode;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
-import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.LocalSite;
 import org.fulcrum.views.kit.data.SnapshotIndex;
@@ -28,108 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MapModel {
 
-    /**
-     * A node and the programs that run on the node, sorted by home node and process ID.
-     *
-     * @param node latest information about the node; without figures if a dead node has been forgotten
-     * @param processes programs at home on the node, and guests from other nodes
-     * @param loss death of the node that nobody has dismissed yet
-     * @param trouble worst trouble of the node
-     * @param off present while the node is off for maintenance
-     * @param slurm the node as Slurm sees it
-     */
-    public record Card(
-            NodeSnapshot node,
-            List<ProcessSnapshot> processes,
-            Optional<NodeLoss> loss,
-            Trouble trouble,
-            Optional<OffNode> off,
-            Optional<SlurmOverview.Node> slurm) {
-        /** Returns the part of the processors that Slurm has allocated, 0 to 1. */
-        public double allocatedProcessors() {
-            return slurm.map(state -> (double) state.allocatedProcessors() / Math.max(1, state.processors()))
-                    .orElse(0.0);
-        }
-
-        /** Returns whether the node has no figures and no programs to show. */
-        public boolean isAbsent() {
-            return isDown() || off.isPresent();
-        }
-
-        public String name() {
-            return node.name();
-        }
-
-        public boolean isDown() {
-            return trouble == Trouble.DEAD || isNotResponding();
-        }
-
-        public boolean isNotResponding() {
-            return trouble == Trouble.NOT_RESPONDING;
-        }
-
-        /** Returns the part of the memory that Slurm has allocated. */
-        public double allocatedMemory() {
-            return slurm.map(state -> (double) state.allocatedBytes() / Math.max(1, node.memoryTotalBytes()))
-                    .orElse(0.0);
-        }
-
-        /** Returns the state of a node that is down, for people. */
-        public String downWord() {
-            return loss.map(NodeLoss::word).orElse("");
-        }
-    }
-
-    /**
-     * A site and the cards of its nodes.
-     *
-     * @param site latest information about the site; empty if there is only one site
-     * @param cards cards of the site's nodes
-     * @param arriving number of programs that are moving to the site from another
-     * @param leaving number of programs that are moving from the site to another
-     */
-    public record Lane(Optional<SiteSnapshot> site, List<Card> cards, long arriving, long leaving) {
-        /** Returns the name of the site; empty if there is only one site. */
-        public String name() {
-            return site.map(SiteSnapshot::name).orElse("");
-        }
-    }
-
-    /**
-     * The programs that the user is dragging.
-     *
-     * @param programs latest information about the programs; not empty
-     * @param over name of the node under the mouse pointer
-     * @param preflight state of the preflight check for a move to that node
-     * @param job the job that gets a new home; {@code programs} then has its total
-     */
-    public record Drag(
-            List<ProcessSnapshot> programs,
-            Optional<String> over,
-            Optional<Preflight> preflight,
-            Optional<JobEntry> job) {
-        static Drag of(List<ProcessSnapshot> programs) {
-            return new Drag(programs, Optional.empty(), Optional.empty(), Optional.empty());
-        }
-
-        static Drag of(JobEntry job) {
-            return new Drag(List.of(job.total()), Optional.empty(), Optional.empty(), Optional.of(job));
-        }
-
-        Drag at(Optional<String> node, Optional<Preflight> result) {
-            return new Drag(programs, node, result, job);
-        }
-
-        /** Returns a short name for use in a sentence. */
-        public String name() {
-            return job.map(JobEntry::shortName).orElseGet(() -> ProcessText.shortName(programs));
-        }
-
-        public List<ProcessKey> keys() {
-            return programs.stream().map(ProcessSnapshot::key).toList();
-        }
-    }
-
     private final NodeOrder order = new NodeOrder();
     private final Set<ProcessKey> ordered = new HashSet<>();
     private final Set<String> orderedJobs = new HashSet<>();
@@ -139,13 +33,15 @@ public final class MapModel {
     private final Set<ProcessKey> movedByPeople = new HashSet<>();
     private @Nullable SnapshotIndex live;
     private @Nullable SnapshotIndex past;
-    private List<Lane> lanes = List.of();
-    private List<Card> cards = List.of();
-    private @Nullable Drag drag;
+    private List<MapLane> lanes = List.of();
+    private List<MapCard> cards = List.of();
+    private @Nullable MapDrag drag;
     private @Nullable Zoom chosenZoom;
     private boolean byTrouble = true;
     private boolean pointerOnMap;
+    private boolean hasFirstReports;
     private String openJobId = "";
+    private String pointedJobId = "";
     private Runnable listener = () -> {};
     private final NodeSelection nodes = new NodeSelection(this::selectableNodes, () -> listener.run());
 
@@ -156,6 +52,9 @@ public final class MapModel {
 
     /** Applies a new snapshot. Selected and dragged programs that have ended or are lost are dropped. */
     public void apply(SnapshotIndex latest) {
+        hasFirstReports = live != null
+                && latest.jobs().reportCount() > live.jobs().reportCount()
+                && cards.size() <= Zoom.MAX_CARDS;
         live = latest;
         activeMoves.clear();
         jobMoves.clear();
@@ -170,13 +69,13 @@ public final class MapModel {
             }
         }
         selected.removeIf(key -> process(key).isEmpty());
-        Drag before = drag;
+        MapDrag before = drag;
         if (before != null) {
-            Optional<Drag> left = before.job().isPresent()
-                    ? job(before.job().get().id()).map(Drag::of)
+            Optional<MapDrag> left = before.job().isPresent()
+                    ? job(before.job().get().id()).map(MapDrag::of)
                     : Optional.of(processes(before.keys()))
                             .filter(programs -> !programs.isEmpty())
-                            .map(Drag::of);
+                            .map(MapDrag::of);
             drag = left.map(now -> now.at(before.over(), before.preflight())).orElse(null);
         }
         regroup();
@@ -191,56 +90,27 @@ public final class MapModel {
     private void regroup() {
         shown().ifPresent(cluster -> {
             // During a drag, no node may take the place of the target.
-            List<Card> byName = drag != null
+            List<MapCard> byName = drag != null
                     ? cards.stream()
-                            .map(old -> cardOf(cluster, cluster.node(old.name()).orElse(old.node())))
+                            .map(old ->
+                                    MapCard.of(cluster, cluster.node(old.name()).orElse(old.node())))
                             .toList()
                     : cardsOf(cluster);
-            List<Card> arranged = order.arrange(
+            List<MapCard> arranged = order.arrange(
                     byName,
                     byTrouble && zoomFor(byName.size()) != Zoom.CARDS,
                     isHeld(),
                     cluster.snapshot().takenAt().toEpochMilli());
-            lanes = lanesOf(cluster.sites(), arranged);
+            lanes = MapLane.of(cluster.sites(), arranged, showsPast() ? List.of() : activeMoves.values());
             cards = lanes.stream().flatMap(lane -> lane.cards().stream()).toList();
         });
         listener.run();
     }
 
-    private static List<Card> cardsOf(SnapshotIndex cluster) {
-        return cluster.allNodes().stream().map(node -> cardOf(cluster, node)).toList();
-    }
-
-    private static Card cardOf(SnapshotIndex cluster, NodeSnapshot node) {
-        Optional<NodeLoss> loss = cluster.loss(node.name());
-        return new Card(
-                node,
-                cluster.programsOn(node.name()),
-                loss,
-                Trouble.of(node, cluster),
-                cluster.off(node.name()),
-                cluster.inSlurm(node));
-    }
-
-    private List<Lane> lanesOf(List<SiteSnapshot> sites, List<Card> all) {
-        if (sites.size() < 2) {
-            return List.of(new Lane(Optional.empty(), all, 0, 0));
-        }
-        Map<String, List<Card>> bySite =
-                all.stream().collect(Collectors.groupingBy(card -> card.node().site()));
-        return sites.stream()
-                .map(site -> lane(site, bySite.getOrDefault(site.name(), List.of())))
+    private static List<MapCard> cardsOf(SnapshotIndex cluster) {
+        return cluster.allNodes().stream()
+                .map(node -> MapCard.of(cluster, node))
                 .toList();
-    }
-
-    private Lane lane(SiteSnapshot site, List<Card> own) {
-        Set<String> nodes = own.stream().map(Card::name).collect(Collectors.toSet());
-        List<Activity> crossing = activeMoves.values().stream()
-                .filter(move -> !showsPast() && nodes.contains(move.from()) != nodes.contains(move.to()))
-                .toList();
-        long arriving =
-                crossing.stream().filter(move -> nodes.contains(move.to())).count();
-        return new Lane(Optional.of(site), own, arriving, crossing.size() - arriving);
     }
 
     /** Returns the snapshot that the map shows; empty before the first snapshot. */
@@ -295,7 +165,14 @@ public final class MapModel {
      * Returns whether the nodes must keep their places and sizes, because the user points at them or drags something.
      */
     public boolean isHeld() {
-        return pointerOnMap || drag != null;
+        return pointerOnMap && !hasFirstReports || drag != null;
+    }
+
+    /**
+     * Returns whether a node has just reported its jobs for the first time. Until then, each process has had a chip.
+     */
+    public boolean hasFirstReports() {
+        return hasFirstReports;
     }
 
     /** Returns the nodes that the user has selected for a maintenance. */
@@ -304,7 +181,7 @@ public final class MapModel {
     }
 
     /** Returns one lane per site, the local site first. If there is only one site, its lane has no name. */
-    public List<Lane> lanes() {
+    public List<MapLane> lanes() {
         return lanes;
     }
 
@@ -325,18 +202,18 @@ public final class MapModel {
     }
 
     /** Returns the cards of all nodes, dead nodes included, in the order of the map. */
-    public List<Card> cards() {
+    public List<MapCard> cards() {
         return cards;
     }
 
-    public Optional<Card> card(String node) {
+    public Optional<MapCard> card(String node) {
         return cards.stream().filter(card -> card.name().equals(node)).findFirst();
     }
 
     private List<String> selectableNodes() {
         return cards.stream()
                 .filter(card -> !card.isAbsent() && live != null && LocalSite.contains(live, card.node()))
-                .map(Card::name)
+                .map(MapCard::name)
                 .toList();
     }
 
@@ -406,6 +283,26 @@ public final class MapModel {
     /** Returns whether a process belongs to the open job. */
     public boolean isInOpenJob(ProcessKey key) {
         return !openJobId.isEmpty() && jobOf(key).filter(this::isPartOfOpenJob).isPresent();
+    }
+
+    /** Returns the length of Slurm's queue. */
+    public long waitingJobs() {
+        return live == null ? 0 : live.slurm().waitingJobs();
+    }
+
+    /** Records whether the pointer or the keyboard focus is on a part of a multi-node job. */
+    public void pointAt(String partId, boolean isThere) {
+        String wholeId =
+                job(partId).filter(JobEntry::hasParts).map(JobEntry::wholeId).orElse("");
+        if (!wholeId.isEmpty() && isThere != wholeId.equals(pointedJobId)) {
+            pointedJobId = isThere ? wholeId : "";
+            listener.run();
+        }
+    }
+
+    /** Returns whether the user points at any part of a job. */
+    public boolean isPointedAt(JobEntry job) {
+        return job.wholeId().equals(pointedJobId);
     }
 
     /** Returns the name and the role of the console's user. */
@@ -511,12 +408,12 @@ public final class MapModel {
     }
 
     /** Returns the dragged programs; empty if there is no drag. */
-    public Optional<Drag> drag() {
+    public Optional<MapDrag> drag() {
         return Optional.ofNullable(drag);
     }
 
     /** Sets the dragged programs; null ends the drag. */
-    void drag(@Nullable Drag next) {
+    void drag(@Nullable MapDrag next) {
         drag = next;
         listener.run();
     }

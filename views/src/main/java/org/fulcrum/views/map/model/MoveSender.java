@@ -130,7 +130,36 @@ public final class MoveSender {
 
     /** Gives a job a new home, stores it in {@code JobCommands.STORAGE}, or lets a stored job resume. */
     public void moveJob(String id, Destination to) {
-        moveJob(id, to, true, false);
+        askAndMoveJob(id, to, true);
+    }
+
+    private void askAndMoveJob(String id, Destination to, boolean canUndo) {
+        Runnable move = () -> moveJob(id, to, canUndo, false);
+        model.job(id)
+                .filter(job -> !model.isMoving(job))
+                .flatMap(job -> new JobMoveChoice(job, to, false).question(model.waitingJobs(), move))
+                .ifPresentOrElse(notices::ask, move);
+    }
+
+    /** Writes a checkpoint of a protected job. */
+    public void checkpoint(String id) {
+        model.job(id).ifPresent(job -> {
+            Consumer<String> failed = why ->
+                    notices.show(Notice.of(Notice.Tone.WARNING, job.shortName() + " has got no checkpoint: " + why));
+            Answer.deliver(
+                    operator.jobs().send(new JobOrder.Checkpoint(job.job().key())),
+                    fxThread,
+                    result -> {
+                        if (result instanceof MoveResult.Moved moved) {
+                            notices.show(Notice.of(
+                                    Notice.Tone.SUCCESS,
+                                    job.shortName() + " has a new checkpoint: " + Formats.cost(moved.cost()) + "."));
+                        } else {
+                            failed.accept(NodeWords.cause(result.describe()));
+                        }
+                    },
+                    failed);
+        });
     }
 
     /** With {@code isForced}, a hibernation frees the job from its streams, and a resume accepts changed files. */
@@ -165,7 +194,7 @@ public final class MoveSender {
                         Notice notice = order.notice(result).orElseGet(() -> notice(order.subject(), result));
                         if (canUndo && result.succeeded()) {
                             notice = notice.withAction(
-                                    order.undoLabel(), history.add(() -> moveJob(id, order.origin(), false, false)));
+                                    order.undoLabel(), history.add(() -> askAndMoveJob(id, order.origin(), false)));
                         }
                         Optional<String> remedy = order.remedy(result);
                         answered.accept(

@@ -23,19 +23,19 @@ final class NodeOrder {
      * @param troubleFirst whether to sort by trouble; a change applies at once
      * @param held whether the places must stay; new nodes then come last
      */
-    List<MapModel.Card> arrange(List<MapModel.Card> byName, boolean troubleFirst, boolean held, long nowMillis) {
+    List<MapCard> arrange(List<MapCard> byName, boolean troubleFirst, boolean held, long nowMillis) {
         boolean due = !troubleFirst || Math.abs(nowMillis - sortedAtMillis) >= RESORT_MILLIS;
-        List<MapModel.Card> arranged;
+        List<MapCard> arranged;
         if (names.isEmpty() || troubleFirst != byTrouble || (due && !held)) {
             arranged = troubleFirst
                     ? byName.stream()
-                            .sorted(Comparator.comparing(MapModel.Card::trouble))
+                            .sorted(Comparator.comparing(MapCard::trouble))
                             .toList()
                     : byName;
             byTrouble = troubleFirst;
             sortedAtMillis = nowMillis;
         } else {
-            Map<String, MapModel.Card> rest = new LinkedHashMap<>();
+            Map<String, MapCard> rest = new LinkedHashMap<>();
             byName.forEach(card -> rest.put(card.name(), card));
             arranged = new ArrayList<>(byName.size());
             for (String name : names) {
@@ -43,7 +43,7 @@ final class NodeOrder {
             }
             arranged.addAll(rest.values());
         }
-        names = arranged.stream().map(MapModel.Card::name).toList();
+        names = arranged.stream().map(MapCard::name).toList();
         return arranged;
     }
 }

@@ -6,6 +6,7 @@ import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.views.kit.data.Estimates;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
@@ -31,9 +32,9 @@ public final class PreflightText {
     }
 
     /** Returns one line with the estimated cost of the move, or why the check failed; can be empty. */
-    public static String estimate(Preflight preflight) {
+    public static String estimate(Preflight preflight, String node) {
         return switch (preflight) {
-            case Preflight.Answered answered -> answered.verdict().possible() ? cost(answered.verdict()) : "";
+            case Preflight.Answered answered -> answered.verdict().possible() ? cost(answered.verdict(), node) : "";
             case Preflight.Unanswered unanswered -> unanswered.why();
             case Preflight.Resumable stored ->
                 stored.isOfSlurm() ? "The job joins Slurm's queue, and Slurm chooses its node." : "";
@@ -42,24 +43,47 @@ public final class PreflightText {
         };
     }
 
-    private static String cost(Verdict verdict) {
+    private static String cost(Verdict verdict, String node) {
+        String bytes = Estimates.bytes(verdict.estimatedBytes());
+        if (node.equals(MoveCost.STORAGE)) {
+            return "about %s to store, in about %s"
+                    .formatted(
+                            bytes,
+                            Estimates.millis(Math.max(verdict.estimatedTotalMillis(), verdict.estimatedPauseMillis())));
+        }
         String total = verdict.estimatedTotalMillis() < NOTABLE_TOTAL_MILLIS
                 ? ""
-                : ", " + Formats.millis(verdict.estimatedTotalMillis()) + " in all";
+                : ", " + Estimates.millis(verdict.estimatedTotalMillis()) + " in all";
         return "about %s to send, frozen for about %s%s"
-                .formatted(
-                        Formats.bytes(verdict.estimatedBytes()), Formats.millis(verdict.estimatedPauseMillis()), total);
+                .formatted(bytes, Estimates.millis(verdict.estimatedPauseMillis()), total);
+    }
+
+    /** Returns what a Slurm job risks if it gives up its CPUs while other jobs wait. */
+    static String queueAfterHibernation(long waitingJobs) {
+        return Formats.quantity(waitingJobs, "job waits", "jobs wait")
+                + " in Slurm's queue. After a resume, this job may wait behind "
+                + (waitingJobs == 1 ? "that job." : "all of them.");
     }
 
     /** Returns what a drop on a node would do, and whether the old node is still needed afterwards. */
-    public static String effect(MapModel.Drag drag, String node) {
-        if (!(drag.preflight().orElse(null) instanceof Preflight.Answered(Verdict verdict)) || !verdict.possible()) {
+    public static String effect(MapDrag drag, String node, long waitingJobs) {
+        boolean hasQueue = waitingJobs > 0
+                && drag.job().filter(job -> !job.job().slurmId().isEmpty()).isPresent();
+        Preflight preflight = drag.preflight().orElseGet(Preflight.Checking::new);
+        if (preflight instanceof Preflight.Resumable && hasQueue) {
+            return "It may wait behind " + Formats.quantity(waitingJobs, "other job") + ".";
+        }
+        if (preflight.refuses() && drag.job().isPresent() && !node.equals(MoveCost.STORAGE)) {
+            return "Drop it to see what would work instead.";
+        }
+        if (!(preflight instanceof Preflight.Answered(Verdict verdict)) || !verdict.possible()) {
             return "";
         }
         if (node.equals(MoveCost.STORAGE)) {
-            return drag.job().filter(JobEntry::hasParts).isPresent()
-                    ? "All parts of the job stop computing and free their nodes, until somebody resumes the job."
-                    : "The job stops computing and frees its node, until somebody resumes it.";
+            return (drag.job().filter(JobEntry::hasParts).isPresent()
+                            ? "All parts of the job stop computing and free their nodes, until somebody resumes the job."
+                            : "The job stops computing and frees its node, until somebody resumes it.")
+                    + (hasQueue ? " " + queueAfterHibernation(waitingJobs) : "");
         }
         if (drag.job().isPresent()) {
             boolean usesStream =
@@ -85,7 +109,7 @@ public final class PreflightText {
 
     /** Returns the headline, the estimated cost and the reasons in one line. */
     public static String summary(Preflight preflight, String node) {
-        String estimate = estimate(preflight);
+        String estimate = estimate(preflight, node);
         String reasons = preflight instanceof Preflight.Answered answered
                 ? answered.verdict().reasons().stream()
                         .map(Reason::text)

@@ -73,7 +73,7 @@ class GroupMoveTest {
                 Preflight.Checking.class, model.drag().orElseThrow().preflight().orElseThrow());
         operator.preflightRequests.get(2).answer().complete(POSSIBLE);
         assertEquals(
-                "Can move to n2: about 200 B to send, frozen for about 5.00 ms: 2 of 3 programs can move; xz -T2 /srv/lib.tar (n1:2) stays: uses a GPU",
+                "Can move to n2: about 200 B to send, frozen for about 5 ms: 2 of 3 programs can move; xz -T2 /srv/lib.tar (n1:2) stays: uses a GPU",
                 PreflightText.summary(model.drag().orElseThrow().preflight().orElseThrow(), "n2"));
     }
 

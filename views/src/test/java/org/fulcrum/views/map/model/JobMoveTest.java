@@ -42,7 +42,7 @@ class JobMoveTest {
 
         assertEquals(
                 "The whole job migrates to n2. n1 is still needed for its terminal or pipe.",
-                PreflightText.effect(model.drag().orElseThrow(), "n2"));
+                PreflightText.effect(model.drag().orElseThrow(), "n2", 0));
         controller.drop();
         assertEquals("move j-1 n2", operator.jobs.requests.getLast());
         assertEquals(List.of(), operator.moveRequests);

@@ -192,8 +192,10 @@ class JobPartsTest {
     }
 
     @Test
-    void signalIsOneOrderForAllParts() {
+    void signalAsksFirstAndIsOneOrderForAllParts() {
         SignalMenu.Signal.KILL.send(showRunning("12").job("j-1p1").orElseThrow(), jobs, notices::add, Runnable::run);
+        assertEquals(List.of(), jobs.requests);
+        notices.getLast().action().orElseThrow().callback().run();
         jobs.answer("signal all of j-1 9", 3);
 
         assertEquals(

@@ -26,8 +26,8 @@ class NodeOrderTest {
     }
 
     private String arrange(boolean held, long nowMillis, Trouble... troubles) {
-        List<MapModel.Card> cards = IntStream.range(0, troubles.length)
-                .mapToObj(i -> new MapModel.Card(
+        List<MapCard> cards = IntStream.range(0, troubles.length)
+                .mapToObj(i -> new MapCard(
                         Samples.node("n" + (i + 1)),
                         List.of(),
                         Optional.empty(),
@@ -36,7 +36,7 @@ class NodeOrderTest {
                         Optional.empty()))
                 .toList();
         return order.arrange(cards, true, held, nowMillis).stream()
-                .map(MapModel.Card::name)
+                .map(MapCard::name)
                 .collect(Collectors.joining(" "));
     }
 }

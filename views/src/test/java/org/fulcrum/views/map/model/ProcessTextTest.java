@@ -47,7 +47,7 @@ class ProcessTextTest {
         Preflight possible = new Preflight.Answered(Verdict.of(List.of(), 96L << 20, 38.5));
         Preflight impossible =
                 new Preflight.Answered(Verdict.of(List.of(Reason.blocker("io_uring", "has an io_uring")), 0, 0));
-        assertEquals("Can move to n2: about 96.0 MiB to send, frozen for about 38.5 ms", text(possible));
+        assertEquals("Can move to n2: about 96 MiB to send, frozen for about 40 ms", text(possible));
         assertEquals("Cannot move to n2: has an io_uring", text(impossible));
         assertEquals("No answer from n2: n2 has left", text(new Preflight.Unanswered("n2 has left")));
     }

@@ -1,0 +1,62 @@
+package org.fulcrum.views.kit;
+
+import java.util.function.BooleanSupplier;
+import javafx.scene.Node;
+import javafx.scene.control.Labeled;
+import javafx.scene.control.Tooltip;
+import javafx.scene.input.MouseEvent;
+import org.jspecify.annotations.Nullable;
+
+/** Shows the whole text of any label or table cell that is cut off, when the pointer rests on it. */
+public final class FullTexts {
+    /** A control whose skin shortens its text has this key in its properties, with a {@link BooleanSupplier}. */
+    public static final Object IS_CUT_OFF = new Object();
+
+    private final Tooltip tooltip = Controls.tooltip("");
+    private @Nullable Labeled owner;
+    private @Nullable Tooltip replaced;
+
+    private FullTexts() {
+        tooltip.setShowDuration(javafx.util.Duration.INDEFINITE);
+        tooltip.setOnShowing(_ -> tooltip.setText(wholeText()));
+    }
+
+    /** Watches all controls below a node. One tooltip moves from control to control. */
+    public static void showOnHover(Node root) {
+        FullTexts texts = new FullTexts();
+        root.addEventFilter(MouseEvent.MOUSE_MOVED, event -> texts.pointAt(event.getTarget()));
+    }
+
+    /** Returns whether a control shows only a part of its text. */
+    public static boolean isCutOff(Labeled control) {
+        return control.getProperties().get(IS_CUT_OFF) instanceof BooleanSupplier ofSkin
+                ? ofSkin.getAsBoolean()
+                : control.isTextTruncated();
+    }
+
+    private void pointAt(Object target) {
+        Labeled control = labeledAt(target);
+        if (owner != null && (!owner.equals(control) || !isCutOff(owner))) {
+            owner.setTooltip(replaced);
+            owner = null;
+        }
+        if (control != null && owner == null && isCutOff(control)) {
+            owner = control;
+            replaced = control.getTooltip();
+            if (replaced == null || !replaced.getText().contains(control.getText())) {
+                tooltip.setText(wholeText());
+                control.setTooltip(tooltip);
+            }
+        }
+    }
+
+    private String wholeText() {
+        return (owner == null ? "" : owner.getText()) + (replaced == null ? "" : "\n" + replaced.getText());
+    }
+
+    private static @Nullable Labeled labeledAt(@Nullable Object target) {
+        return target instanceof Labeled control
+                ? control
+                : target instanceof Node node ? labeledAt(node.getParent()) : null;
+    }
+}
