@@ -23,7 +23,6 @@ import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobTransport;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Preflight;
@@ -74,7 +73,7 @@ final class JobOverview {
                         rows.reversed().stream()
                                 .filter(row -> row.ended() != null)
                                 .limit(MAX_ENDED))
-                .map(row -> snapshot(row, Job.title(handleOf(row, storage), row.name()), view))
+                .map(row -> snapshot(row, titleOf(row, storage), view))
                 .toList();
         Map<Integer, String> byPid = new HashMap<>();
         for (ProcessStatus process : atHome) {
@@ -90,17 +89,11 @@ final class JobOverview {
         return new HomeJobs(jobs, byPid, Optional.of(switchOff.get()), traits, kinds, storage.restarts);
     }
 
-    /** Returns the id of a Slurm job as squeue shows it, such as {@code 20_1}; empty for other jobs. */
-    private static String handleOf(JobRow row, Storage storage) {
-        if (row.slurm() == null) {
-            return "";
-        }
-        if (row.stored() != null) {
-            return storage.handles.apply(row.slurm().id());
-        }
-        Map<String, String> variables = row.isLiving() ? ProcFs.environment(row.pid()) : Map.of();
-        String task = variables.get("SLURM_ARRAY_JOB_ID") + "_" + variables.get("SLURM_ARRAY_TASK_ID");
-        return task.matches("\\d{1,10}_\\d{1,10}") ? task : row.slurm().id();
+    /** A console learns the names of running array tasks from Slurm's overview, which lacks the stored jobs. */
+    private static String titleOf(JobRow row, Storage storage) {
+        return row.slurm() == null || row.stored() == null
+                ? row.title()
+                : Job.title(storage.handles.apply(row.slurm().id()), row.name());
     }
 
     private Map<String, Supplier<List<Reason>>> examinations(List<ProcessStatus> atHome) {

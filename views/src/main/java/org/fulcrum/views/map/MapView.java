@@ -59,7 +59,6 @@ public final class MapView extends StackPane {
     private static final PseudoClass FITS = PseudoClass.getPseudoClass("fits");
     private static final PseudoClass PAST = PseudoClass.getPseudoClass("past");
     private static final double PADDING = CardLayout.GAP;
-    private static final double SCROLL_BAR_WIDTH = 16;
     private static final int MAX_LOOSE_CHIPS = 8;
     private static final double SELECTED_CARD_WIDTH = 340;
 
@@ -83,6 +82,7 @@ public final class MapView extends StackPane {
     private final Timeline ageTimer =
             new Timeline(new KeyFrame(javafx.util.Duration.seconds(1), event -> updateAges()));
     private final CardPool pool;
+    private final CardSizes sizes;
     private final DragGesture gesture;
     private final MapKeys keys;
     private final MapFocus focus;
@@ -96,10 +96,6 @@ public final class MapView extends StackPane {
     private final LaneMenu siteMenu;
     private String selectedNode = "";
     private boolean rendering;
-    private double minRoom = Double.MAX_VALUE;
-    private int maxChips;
-    private List<Object> layoutCause = List.of();
-    private CardLayout layout = CardLayout.of(List.of(), 0, 0, 0, false);
     private Runnable afterRender = () -> {};
 
     /** Creates a map that shows the model, and sends the user's actions to the controller and the commands. */
@@ -110,6 +106,7 @@ public final class MapView extends StackPane {
         this.palette = palette;
         this.clock = clock;
         pool = new CardPool(model, this::newCard, this::newChip, this::newJobChip);
+        sizes = new CardSizes(model, pool);
         focus = new MapFocus(model, pool);
         jobMenu = new JobMenu(model, controller.moves(), commands);
         openJob = new OpenJobPanel(model, commands.jobs(), this::newMemberChip);
@@ -161,7 +158,7 @@ public final class MapView extends StackPane {
 
     /** Sets the width that the map has beside the open side panel. The columns fit it, also while the map is wider. */
     public void setMinRoom(double width) {
-        minRoom = width;
+        sizes.setMinRoom(width);
         render();
     }
 
@@ -232,7 +229,7 @@ public final class MapView extends StackPane {
             Optional<NodeCard> focusedCard = focused.flatMap(chip -> focus.cards().stream()
                     .filter(card -> card.chips().contains(chip))
                     .findFirst());
-            updateLayout();
+            CardLayout layout = sizes.update(content.getWidth(), scroll.getHeight());
             pool.beginUpdate(
                     sinceSnapshotMillis(),
                     layout.chipRows() * layout.chipColumns(),
@@ -260,27 +257,6 @@ public final class MapView extends StackPane {
         }
     }
 
-    /** Under the pointer, only another width, other nodes, or a card that overflows change the layout. */
-    private void updateLayout() {
-        List<Integer> sizes =
-                model.lanes().stream().map(lane -> lane.cards().size()).toList();
-        boolean isSmall = model.cards().size() <= Zoom.MAX_CARDS;
-        int chips = isSmall && model.drag().isEmpty() ? pool.maxChipsOfACard() : 0;
-        maxChips = model.hasFirstReports() && model.drag().isEmpty() ? chips : Math.max(maxChips, chips);
-        List<Object> cause = List.of(sizes, content.getWidth());
-        if (!model.isHeld() || !cause.equals(layoutCause) || chips > layout.chipRows() * layout.chipColumns()) {
-            layoutCause = cause;
-            CardLayout full = CardLayout.of(
-                    sizes,
-                    Math.min(content.getWidth(), minRoom - SCROLL_BAR_WIDTH) - 2 * PADDING,
-                    scroll.getHeight() - 2 * PADDING,
-                    NodeCard.frameHeight(
-                            model.cards().stream().anyMatch(card -> card.slurm().isPresent())),
-                    model.hasFixedCards());
-            layout = isSmall ? full.forChips(maxChips) : full;
-        }
-    }
-
     private void renderPast() {
         pseudoClassStateChanged(PAST, model.showsPast());
         pastBanner.setVisible(model.showsPast());
@@ -294,7 +270,7 @@ public final class MapView extends StackPane {
         List<Node> sections = new ArrayList<>();
         for (MapLane lane : model.lanes()) {
             SiteLane siteLane = lanes.computeIfAbsent(lane.name(), name -> newLane(lane));
-            siteLane.show(lane, model.zoom(), content.getWidth() - 2 * PADDING, layout);
+            siteLane.show(lane, model.zoom(), content.getWidth() - 2 * PADDING, sizes.layout());
             siteLane.updateAge(sinceSnapshotMillis());
             sections.add(siteLane);
         }

@@ -130,6 +130,29 @@ public record JobSnapshot(
                 Optional.empty());
     }
 
+    /** Returns this Slurm job under the id that squeue shows, such as {@code 20_1} for the task of an array. */
+    public JobSnapshot withHandle(String handle) {
+        String prefix = "slurm/" + slurmId;
+        return !name.equals(prefix) && !name.startsWith(prefix + " ")
+                ? this
+                : new JobSnapshot(
+                        key,
+                        "slurm/" + handle + name.substring(prefix.length()),
+                        state,
+                        user,
+                        command,
+                        members,
+                        started,
+                        end,
+                        obstacle,
+                        warnings,
+                        image,
+                        slurmId,
+                        waiting,
+                        parts,
+                        checkpoints);
+    }
+
     /** Returns this job with a protection. */
     public JobSnapshot with(Checkpoints protection) {
         return new JobSnapshot(

@@ -12,14 +12,16 @@ final class HandoverTimes {
 
     /** The ways of a job, each with the delays that are assumed before the first handover. */
     enum Route {
-        DIRECT(new Delays(3_000, 0)),
-        THROUGH_STORAGE(new Delays(5_000, 4_000)),
-        TO_STORAGE(new Delays(1_500, 0));
+        DIRECT(3_000, 0),
+        THROUGH_STORAGE(5_000, 4_000),
+        TO_STORAGE(1_500, 0);
 
-        private final Delays assumed;
+        private final double totalMillis;
+        private final double pauseMillis;
 
-        Route(Delays assumed) {
-            this.assumed = assumed;
+        Route(double totalMillis, double pauseMillis) {
+            this.totalMillis = totalMillis;
+            this.pauseMillis = pauseMillis;
         }
     }
 
@@ -29,7 +31,7 @@ final class HandoverTimes {
 
     /** Returns the verdict about the job's processes, with the delays of a handover. */
     synchronized Verdict addTo(Verdict ofProcesses, Route route) {
-        Delays delays = learned.getOrDefault(route, route.assumed);
+        Delays delays = learned.getOrDefault(route, new Delays(route.totalMillis, route.pauseMillis));
         return new Verdict(
                 ofProcesses.possible(),
                 ofProcesses.reasons(),

@@ -22,20 +22,29 @@ public record BlockedJob(String name, String title, String text, String remedy, 
     /** Returns the jobs of a node that are known to be unable to leave. */
     public static List<BlockedJob> on(SnapshotIndex cluster, String node) {
         return Stream.concat(
-                        cluster.jobs().groupsAt(node).stream().flatMap(job -> of(cluster, job).stream()),
+                        cluster.jobs().groupsAt(node).stream().flatMap(job -> ofPart(cluster, job).stream()),
                         cluster.slurm().unmanagedOn(node).stream().map(job -> unmanaged(cluster, job)))
                 .toList();
     }
 
     /** Returns the obstacle of a running job, or of any of its parts. */
     public static Optional<BlockedJob> of(SnapshotIndex cluster, JobEntry job) {
+        return of(cluster, job, job.reportedParts());
+    }
+
+    /** Returns what keeps one part on its node. Under Slurm, a part can only leave together with the others. */
+    public static Optional<BlockedJob> ofPart(SnapshotIndex cluster, JobEntry part) {
+        return of(cluster, part, part.job().slurmId().isEmpty() ? List.of(part) : part.reportedParts());
+    }
+
+    private static Optional<BlockedJob> of(SnapshotIndex cluster, JobEntry job, List<JobEntry> parts) {
         Optional<SlurmOverview.Job> inSlurm = cluster.slurm().jobOf(job);
         Optional<Instant> end = inSlurm.flatMap(SlurmOverview.Job::end);
         // A node does not ask Slurm's controller in these examinations, so it does not know the job's other nodes.
         if (!job.hasParts() && inSlurm.filter(found -> found.nodeCount() > 1).isPresent()) {
             return Optional.of(of(job.wholeName(), ObstacleKind.NO_JOB_NETWORK, NO_NETWORK, end));
         }
-        return job.reportedParts().stream()
+        return parts.stream()
                 .filter(part -> !part.isStored()
                         && !part.hasEnded()
                         && !part.job().obstacle().isEmpty())

@@ -44,10 +44,17 @@ public final class JobIndex {
     JobIndex(ClusterSnapshot snapshot, ClusterDetails details, Predicate<String> isDown) {
         reports = details.jobs();
         former = details.formerJobs();
+        Map<String, String> handles = new HashMap<>();
+        details.slurm().stream()
+                .flatMap(slurm -> slurm.nodes().values().stream())
+                .flatMap(node -> node.jobs().stream())
+                .filter(job -> !job.handle().equals(job.id()))
+                .forEach(job -> handles.put(job.id(), job.handle()));
         // Just after a move, the answer of the old home still lists the job, but the snapshot has none of its
         // processes.
         reports.forEach((home, report) -> report.jobs().stream()
                 .filter(_ -> !isDown.test(home))
+                .map(job -> handles.containsKey(job.slurmId()) ? job.withHandle(handles.get(job.slurmId())) : job)
                 .forEach(job ->
                         byId.merge(job.key().id(), JobEntry.of(job, snapshot), (a, b) -> rank(b) > rank(a) ? b : a)));
         linkParts();

@@ -87,7 +87,7 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
                             && (!job.isStored() || move.isPresent()),
                     showsMemory,
                     model.shown()
-                            .flatMap(cluster -> BlockedJob.of(cluster, job))
+                            .flatMap(cluster -> BlockedJob.ofPart(cluster, job))
                             .map(BlockedJob::text)
                             .orElse(""),
                     progress);
