@@ -22,6 +22,7 @@ if [ -z "$node" ]; then
   for directory in /tmp /dev/shm /var/lib; do mount -t tmpfs tmpfs "$directory"; done
   find /run/shared-lib -mindepth 1 -maxdepth 1 ! -name fulcrum-lab -exec ln -st /var/lib {} +
   ln -s /proc/self/fd /dev/fd
+  ln -s /proc/self/fd/0 /dev/stdin
   ip link set lo up
   status=0
   bash "$state/script" >"$state/output" 2>&1 </dev/null || status=$?
