@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * one.
  */
 class RandomSchedulesTest {
-    /** Continues after a violation, so that a long run reports up to ten of them. */
+    /** Prints a violation at once and continues, so that a long run reports up to ten of them. */
     @Test
     void noScheduleViolatesAnInvariant() {
         List<AssertionError> violations = LongStream.range(
@@ -30,10 +30,14 @@ class RandomSchedulesTest {
     }
 
     private static Optional<AssertionError> violationOf(long seed) {
+        if (seed % 50_000 == 0) {
+            System.out.println("running schedule " + seed);
+        }
         try {
             List<String> unusedTrace = RandomSchedule.run(seed);
             return Optional.empty();
         } catch (AssertionError violation) {
+            System.out.println(violation.getMessage());
             return Optional.of(violation);
         }
     }
