@@ -178,7 +178,9 @@ class SlurmSitesTest extends SlurmSite {
         try (BatchJob job = new BatchJob(lab, "-t 20", "#FULCRUM off\n" + SCRIPT)) {
             run("fulcrum reboot n1,n2");
             awaitText("1 of 2 nodes done", "fulcrum reboot --status");
-            assertTrue(Pattern.compile("n1 +blocked +waits until 2.* at the latest; job " + job.name())
+            assertTrue(Pattern.compile(
+                            "n1 +blocked +takes only jobs that end before its turn; waits until 2.* at the latest; job "
+                                    + job.name())
                     .matcher(run("fulcrum reboot --status"))
                     .find());
             assertEndsOn("n1", job);
@@ -192,7 +194,8 @@ class SlurmSitesTest extends SlurmSite {
         try (BatchJob job = new BatchJob(lab, "-t 20", SCRIPT)) {
             run("fulcrum reboot n1,n2 --hibernate");
             awaitOutput("2", "n3", "fulcrum reboot --status | grep -c 'blocked.*is interactive'");
-            awaitOutput("n2", "n3", "sinfo -h -t drain -o %N");
+            awaitOutput("n1", "n3", "sinfo -h -t drain -o %N");
+            assertEquals("RUNNING 0", job.field("State", "RestartCnt"));
             run("fulcrum reboot --cancel --wait");
             assertEndsOn("n1", job);
         }

@@ -3,7 +3,7 @@ package org.fulcrum.lab.slurm;
 import static org.fulcrum.lab.slurm.BatchJob.PAUSE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -69,7 +69,7 @@ class SlurmStepsTest extends SlurmSite {
     @ParameterizedTest
     @ValueSource(strings = {"n2", "n3"})
     void commandsOfTasksReachTheSiteBeforeAndAfterAMigration(String second) throws IOException {
-        assumeTrue(Files.exists(Path.of("/usr/bin/pasta")), "requires pasta");
+        assertTrue(Files.exists(Path.of("/usr/bin/pasta")), "requires the package passt; test --all installs it");
         String commands = "squeue -h -j $SLURM_JOB_ID -o %l; sbatch -Q -o /dev/null --wrap \"echo child >>children\"";
         try (BatchJob job = new BatchJob(
                 lab, WITH_NETWORK + "-t 600 -N2 -n2 -w n1," + second, pausingStep("", commands) + commands)) {
