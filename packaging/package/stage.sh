@@ -56,10 +56,14 @@ stage_node() {
 }
 
 stage_console() {
-  local home=$usr/lib/fulcrum-console
+  local home=$usr/lib/fulcrum-console class_path
   files "$home" "$repository/packaging/jvm/console.options"
   files "$home/lib" "$repository"/app/target/{fulcrum-console.jar,lib/*.jar}
   add_java "$home" "$console_modules"
+  # The cache is valid for only one order of the jars. With a wildcard, the file system would choose the order.
+  class_path=$(printf '%s\n' "$home"/lib/*.jar | paste -sd:)
+  "$repository/packaging/train-console.sh" "$home/java/bin/java" "$class_path" "$home/console.aot" >/dev/null
+  printf '\n-XX:AOTCache=/usr/lib/fulcrum-console/console.aot\n-cp %s\n' "${class_path//"$usr"//usr}" >>"$home/console.options"
   programs "$usr/bin" "$here/$package/$package"
   files "$usr/share/applications" "$here/$package/$package.desktop"
   files "$usr/share/icons/hicolor/scalable/apps" "$here/$package/$package.svg"

@@ -66,6 +66,7 @@ public final class ConsoleProbe {
         }
     }
 
+    /** Also the training run for the startup cache; see {@code packaging/train-console.sh}. */
     private ConsoleContent measureFirstMap() {
         Stage stage = onFxThread(() -> {
             Stage empty = new Stage();

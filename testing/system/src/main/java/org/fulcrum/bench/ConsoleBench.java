@@ -75,6 +75,7 @@ final class ConsoleBench {
             ProcessBuilder console = new ProcessBuilder(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "@" + repository + "/packaging/jvm/console.options",
+                    "-XX:AOTCache=" + repository + "/app/target/console.aot",
                     "-Dprism.order=sw",
                     "-cp",
                     repository + "/app/target/fulcrum-console.jar:" + repository + "/app/target/lib/*",

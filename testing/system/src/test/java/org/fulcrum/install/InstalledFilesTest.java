@@ -180,8 +180,8 @@ class InstalledFilesTest {
                 .start();
         try {
             String log = laptop.run(
-                    "DISPLAY=:" + display.inputReader().readLine()
-                            + " timeout 180 fulcrum-console --seeds n1 --key cluster.key --size 1000x700 --screenshot map.png --exit 2>&1");
+                    "DISPLAY=:" + display.inputReader().readLine() + " " + REQUIRE_CACHE
+                            + "timeout 180 fulcrum-console --seeds n1 --key cluster.key --size 1000x700 --screenshot map.png --exit 2>&1");
             assertFalse(log.contains("UnsatisfiedLinkError"), log);
         } finally {
             display.destroy();

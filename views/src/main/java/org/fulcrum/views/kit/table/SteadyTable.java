@@ -274,6 +274,12 @@ public final class SteadyTable<T> extends TableView<T> {
             });
         }
 
+        /** The cells do not read the item. A new item would cause a CSS pass and a layout pass for the whole row. */
+        @Override
+        protected boolean isItemChanged(@Nullable T before, @Nullable T now) {
+            return (before == null) != (now == null);
+        }
+
         @Override
         public void updateIndex(int index) {
             super.updateIndex(index);
