@@ -22,6 +22,7 @@ import javafx.scene.layout.StackPane;
 import javafx.util.Duration;
 import org.fulcrum.runtime.api.readiness.SurveyOperator;
 import org.fulcrum.views.activity.ActivityView;
+import org.fulcrum.views.kit.FullTextLayer;
 import org.fulcrum.views.kit.FullTexts;
 import org.fulcrum.views.kit.QuestionLayer;
 import org.fulcrum.views.kit.Theme;
@@ -39,6 +40,7 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
             Thread.ofPlatform().name("screens").daemon().factory());
     private final ActivityView activity = new ActivityView();
     private final Timeline ageTimer = new Timeline(new KeyFrame(Duration.seconds(1), event -> updateAges()));
+    private final FullTextLayer fullTexts = new FullTextLayer();
     private final WindowCommands window;
     private final NewsWatch news;
     private final Screens screens;
@@ -69,7 +71,7 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         StackPane.setAlignment(banner, Pos.TOP_LEFT);
         StackPane centre = new StackPane(new BorderPane(screens.place(), null, null, bottom, null));
         centre.getChildren().addAll(screens.layers());
-        centre.getChildren().addAll(toasts, questions);
+        centre.getChildren().addAll(toasts, questions, fullTexts);
         centre.setMinSize(0, 0);
         screens.layers().forEach(layer -> layer.visibleProperty().subscribe(_ -> place(toasts)));
         setCenter(centre);
@@ -106,6 +108,7 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
         Stream.of(ScreenName.values()).forEach(name -> keys.put(name.key, () -> showScreen(name)));
         keys.put(KeyCode.Z, screens::undo);
         keys.put(KeyCode.K, screens::search);
+        keys.put(KeyCode.E, () -> fullTexts.showTextsOf(this));
         keys.put(KeyCode.T, window.toggleTheme());
         keys.put(KeyCode.N, window.openWindow());
         keys.put(KeyCode.DIGIT0, () -> window.changeTextSize().accept(0));

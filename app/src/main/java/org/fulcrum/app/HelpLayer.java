@@ -26,14 +26,14 @@ final class HelpLayer extends ModalLayer {
 
     private static final String KEYS = """
     Ctrl+1 … 8|choose a screen
-    Ctrl+K|search
+    Ctrl+K, Ctrl+E|search; show shortened texts in full
     Ctrl+Z|cancel the running move, or undo the last one
     Arrows|go from card to card, and from chip to chip
     Enter|open or resume a job; move a program
     M, B, H|move to a chosen node, the best node, or home
     S, K, P|store a job; checkpoint it; move only its processes
     J|give the job of a program a new home
-    Space, Ctrl+A|select a program or a node; all nodes
+    Space, Ctrl+A|select a job, a program or a node; all nodes
     C|cancel the move of a chip
     I|show the page of a job or a node
     M|open the maintenance of nodes

@@ -255,4 +255,9 @@ final class ReconnectingConnection implements Connection, Archive {
     public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
         return ask(connection -> connection.archive().jobsAt(time));
     }
+
+    @Override
+    public CompletableFuture<Past> pastAt(Instant time) {
+        return ask(connection -> connection.archive().pastAt(time));
+    }
 }

@@ -87,7 +87,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
         MapView mapView = new MapView(
                 map,
                 mapController,
-                new MapCommands(this, sites, this::showNode, chooser::chooseFor, this),
+                new MapCommands(this, sites, this::showNode, chooser::chooseFor, chooser::chooseCommonHome, this),
                 palette,
                 clock);
         overview = choice.addScreen(

@@ -106,6 +106,15 @@ public final class SlurmSamples {
         return this;
     }
 
+    /** Lets the job "safe" of the silent node run on n3. */
+    public SlurmSamples afterRestart() {
+        ProcessSnapshot script = Samples.process("n3", 99, "n3");
+        processes.add(script);
+        jobs.add(ScriptedJobs.job("j-safe", script));
+        restarts.clear();
+        return this;
+    }
+
     /** Sets the state of all nodes in Slurm. */
     public SlurmSamples inState(String slurmState) {
         state = slurmState;

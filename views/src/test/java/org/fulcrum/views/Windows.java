@@ -92,33 +92,30 @@ public final class Windows {
     /** Returns the shown texts that are cut off, and that no tooltip shows whole when the pointer rests on them. */
     public static List<String> unreadableTexts(Node root) {
         List<String> texts = new ArrayList<>();
-        for (Node node : root.lookupAll("*")) {
-            if (node instanceof Labeled control && isShown(control) && FullTexts.isCutOff(control)) {
-                Event.fireEvent(
-                        control,
-                        new MouseEvent(
-                                MouseEvent.MOUSE_MOVED,
-                                0,
-                                0,
-                                0,
-                                0,
-                                MouseButton.NONE,
-                                0,
-                                false,
-                                false,
-                                false,
-                                false,
-                                false,
-                                false,
-                                false,
-                                false,
-                                false,
-                                true,
-                                null));
-                if (control.getTooltip() == null
-                        || !control.getTooltip().getText().contains(control.getText())) {
-                    texts.add(control.getText());
-                }
+        for (Labeled control : FullTexts.cutOffBelow(root).toList()) {
+            Event.fireEvent(
+                    control,
+                    new MouseEvent(
+                            MouseEvent.MOUSE_MOVED,
+                            0,
+                            0,
+                            0,
+                            0,
+                            MouseButton.NONE,
+                            0,
+                            false,
+                            false,
+                            false,
+                            false,
+                            false,
+                            false,
+                            false,
+                            false,
+                            false,
+                            true,
+                            null));
+            if (control.getTooltip() == null || !control.getTooltip().getText().contains(control.getText())) {
+                texts.add(control.getText());
             }
         }
         return texts;

@@ -138,7 +138,12 @@ final class SampleJobs implements Jobs {
                         .toList(),
                 Map.of(),
                 Optional.of(SwitchOffAnswer.of(needsByNode.getOrDefault(node, List.of()))),
-                new HomeJobs.Traits(hasSlurm, true, false, false)));
+                new HomeJobs.Traits(hasSlurm, true, false, false),
+                byHome.getOrDefault(node, List.of()).stream()
+                        .collect(Collectors.toMap(
+                                job -> job.key().id(),
+                                job -> job.obstacle().isEmpty() ? "" : ObstacleKind.OUTSIDE_CONNECTION.word())),
+                List.of()));
     }
 
     @Override

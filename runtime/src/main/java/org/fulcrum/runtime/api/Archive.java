@@ -32,4 +32,12 @@ public interface Archive {
 
     /** Returns the jobs that belong to {@link #snapshotAt} the same time. */
     CompletableFuture<List<JobSnapshot>> jobsAt(Instant time);
+
+    /** The cluster at an earlier time. */
+    record Past(ClusterSnapshot snapshot, List<JobSnapshot> jobs) {}
+
+    /** Returns both {@link #snapshotAt} and {@link #jobsAt}. A node of release 0.2 has no jobs in its history. */
+    default CompletableFuture<Past> pastAt(Instant time) {
+        return snapshotAt(time).thenCombine(jobsAt(time).exceptionally(_ -> List.of()), Past::new);
+    }
 }

@@ -102,11 +102,18 @@ public final class SiteArchive implements Archive {
 
     @Override
     public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
+        return pastAt(time).thenApply(Past::jobs);
+    }
+
+    @Override
+    public CompletableFuture<Past> pastAt(Instant time) {
         return storedAt(time).thenApply(stored -> {
             ClusterSnapshot snapshot = toSnapshot(stored);
-            return stored.rosters().stream()
-                    .flatMap(roster -> roster.visibleTo(view).jobsIn(snapshot))
-                    .toList();
+            return new Past(
+                    snapshot,
+                    stored.rosters().stream()
+                            .flatMap(roster -> roster.visibleTo(view).jobsIn(snapshot))
+                            .toList());
         });
     }
 

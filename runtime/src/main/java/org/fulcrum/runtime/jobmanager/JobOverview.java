@@ -83,9 +83,9 @@ final class JobOverview {
             }
         }
         Map<String, String> kinds = new HashMap<>();
-        rows.stream()
-                .filter(row -> view.reader().seesArgumentsOf(row.uid()))
-                .forEach(row -> obstacles.kindOf(row.id()).ifPresent(kind -> kinds.put(row.id(), kind.word())));
+        rows.forEach(row -> obstacles
+                .kindOf(row.id())
+                .ifPresent(kind -> kinds.put(row.id(), view.reader().seesArgumentsOf(row.uid()) ? kind : "")));
         return new HomeJobs(jobs, byPid, Optional.of(switchOff.get()), traits, kinds, storage.restarts);
     }
 

@@ -80,9 +80,10 @@ final class KnownObstacles {
                 now);
     }
 
-    /** Returns the kind of a subject's first obstacle. */
-    Optional<ObstacleKind> kindOf(String subject) {
-        return Optional.ofNullable(results.get(subject)).flatMap(Result::kind);
+    /** Returns the word for the kind of a subject's first obstacle, or an empty word, if the subject was examined. */
+    Optional<String> kindOf(String subject) {
+        return Optional.ofNullable(results.get(subject))
+                .map(known -> known.kind.map(ObstacleKind::word).orElse(""));
     }
 
     /** Returns the first obstacle of a subject; empty if none is known. */

@@ -1,7 +1,9 @@
 package org.fulcrum.views.kit;
 
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import javafx.scene.Node;
+import javafx.scene.Parent;
 import javafx.scene.control.Labeled;
 import javafx.scene.control.Tooltip;
 import javafx.scene.input.MouseEvent;
@@ -27,8 +29,17 @@ public final class FullTexts {
         root.addEventFilter(MouseEvent.MOUSE_MOVED, event -> texts.pointAt(event.getTarget()));
     }
 
-    /** Returns whether a control shows only a part of its text. */
-    public static boolean isCutOff(Labeled control) {
+    /** Returns the visible controls below a node that show only a part of their text. */
+    public static Stream<Labeled> cutOffBelow(Node node) {
+        if (!node.isVisible() || !(node instanceof Parent parent)) {
+            return Stream.empty();
+        }
+        return Stream.concat(
+                node instanceof Labeled control && isCutOff(control) ? Stream.of(control) : Stream.empty(),
+                parent.getChildrenUnmodifiable().stream().flatMap(FullTexts::cutOffBelow));
+    }
+
+    private static boolean isCutOff(Labeled control) {
         return control.getProperties().get(IS_CUT_OFF) instanceof BooleanSupplier ofSkin
                 ? ofSkin.getAsBoolean()
                 : control.isTextTruncated();

@@ -5,6 +5,7 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.ModalLayer;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.map.model.MapController;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.ProcessText;
@@ -40,21 +41,26 @@ public final class ChooserLayer extends ModalLayer {
 
     /** Lets the user choose the new home of a job, and orders its move. */
     public void chooseHome(String id) {
-        controller.moves().movableJob(id).ifPresent(job -> {
-            List<NodeSnapshot> local = model.targets().stream()
-                    .filter(node -> model.otherSite(node.name()).isEmpty())
-                    .toList();
-            NodeChooser nodes = new NodeChooser(
-                    job.isStored() ? "Resume " + job.shortName() + " on" : "New home of " + job.shortName(),
-                    job.home(),
-                    local,
-                    (node, listener) -> controller.requestPreflight(job, node, listener),
-                    this::close,
-                    (node, result) -> {
-                        close();
-                        controller.orderMove(job, node, result);
-                    });
-            open(nodes, nodes::takeFocus);
-        });
+        controller.moves().movableJob(id).map(List::of).ifPresent(this::chooseCommonHome);
+    }
+
+    /** Does the same for one or more jobs. */
+    public void chooseCommonHome(List<JobEntry> jobs) {
+        JobEntry job = jobs.getFirst();
+        String name = jobs.size() == 1 ? job.shortName() : jobs.size() + " jobs";
+        List<NodeSnapshot> local = model.targets().stream()
+                .filter(node -> model.otherSite(node.name()).isEmpty())
+                .toList();
+        NodeChooser nodes = new NodeChooser(
+                job.isStored() ? "Resume " + name + " on" : "New home of " + name,
+                job.home(),
+                local,
+                (node, listener) -> controller.checkJobs(jobs, node, listener),
+                this::close,
+                (node, result) -> {
+                    close();
+                    controller.moveJobs(jobs, node, result);
+                });
+        open(nodes, nodes::takeFocus);
     }
 }

@@ -87,7 +87,7 @@ final class DragGesture {
     private boolean start(Chip chip) {
         return switch (chip) {
             case ProcessChip process -> controller.startDrag(model.groupOf(process.key()));
-            case JobChip job -> controller.startJobDrag(job.jobId());
+            case JobChip job -> controller.startJobDrag(model.jobMarks().groupOf(job.jobId()));
         };
     }
 
@@ -117,7 +117,13 @@ final class DragGesture {
         if (model.drag().isPresent()) {
             pointer = new Point2D(event.getSceneX(), event.getSceneY());
             Point2D at = overlay.sceneToLocal(pointer);
-            ghost.relocate(at.getX() + OFFSET, at.getY() + OFFSET);
+            double overhang = pointer.getX()
+                    + OFFSET
+                    + ghost.getWidth()
+                    - overlay.getScene().getWidth();
+            ghost.relocate(
+                    at.getX() + OFFSET - Math.max(0, overhang),
+                    Math.min(at.getY() + OFFSET, overlay.getHeight() - ghost.getHeight()));
             ghost.setVisible(true);
             viewport.dragMoved(event.getSceneX(), event.getSceneY());
             updateTarget();

@@ -11,11 +11,15 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.map.cards.JobChip;
+import org.fulcrum.views.map.model.JobMarks;
 import org.fulcrum.views.map.model.MapCommands;
 import org.fulcrum.views.map.model.MapModel;
 import org.fulcrum.views.map.model.MoveSender;
 
-/** Click, keys and menu of the chip of a job. A click, Enter or Space opens a job; Enter resumes a stored job. */
+/**
+ * Click, keys and menu of the chip of a job. A click or Enter opens a job, and Ctrl-click or Space selects it. Enter
+ * resumes a stored job.
+ */
 final class JobMenu extends MapMenu<JobChip> {
     private final MapModel model;
     private final MoveSender moves;
@@ -32,15 +36,34 @@ final class JobMenu extends MapMenu<JobChip> {
         super.addTo(chip);
         chip.onCancel(() -> moves.cancelJob(chip.jobId()));
         List.of(chip.hoverProperty(), chip.focusVisibleProperty())
-                .forEach(state -> state.subscribe((_, isThere) -> model.pointAt(chip.jobId(), isThere)));
+                .forEach(state -> state.subscribe((_, isThere) -> pointAt(chip, isThere)));
         chip.addEventHandler(MouseEvent.MOUSE_CLICKED, event -> {
             if (event.getButton() == MouseButton.PRIMARY
                     && event.isStillSincePress()
                     && hasMenu(chip)
                     && !isStored(chip)) {
-                model.toggleJob(chip.jobId());
+                if (event.isShortcutDown()) {
+                    model.jobMarks().toggle(chip.jobId());
+                } else {
+                    model.jobMarks().clearSelection();
+                    model.toggleJob(chip.jobId());
+                }
             }
         });
+    }
+
+    private void pointAt(JobChip chip, boolean isThere) {
+        model.jobMarks()
+                .pointAt(model.job(chip.jobId())
+                        .filter(job -> isThere
+                                && (job.hasParts()
+                                        || model.shown()
+                                                .flatMap(cluster ->
+                                                        cluster.slurm().jobOf(job))
+                                                .filter(inSlurm -> inSlurm.nodeCount() > 1)
+                                                .isPresent()))
+                        .map(JobMarks::commonName)
+                        .orElse(""));
     }
 
     private boolean isStored(JobChip chip) {
@@ -53,17 +76,18 @@ final class JobMenu extends MapMenu<JobChip> {
     }
 
     @Override
-    boolean runCommand(JobChip chip, KeyCode key) {
-        return super.runCommand(chip, key == KeyCode.SPACE && !isStored(chip) ? KeyCode.ENTER : key);
-    }
-
-    @Override
     List<MenuItem> items(JobChip chip) {
         String id = chip.jobId();
         JobEntry job = model.job(id).orElseThrow();
+        List<JobEntry> group = model.jobs(model.jobMarks().groupOf(id));
         List<MenuItem> items = new ArrayList<>();
         if (!job.isStored()) {
             items.add(item("job-open", "Show or hide its processes", KeyCode.ENTER, () -> model.toggleJob(id)));
+            items.add(item(
+                    "job-select",
+                    "Select or deselect",
+                    KeyCode.SPACE,
+                    () -> model.jobMarks().toggle(id)));
         }
         items.add(item(
                 "job-page", "Show its page", KeyCode.I, () -> commands.jobs().showJob(id)));
@@ -71,7 +95,27 @@ final class JobMenu extends MapMenu<JobChip> {
                 model.access().refusalForProgramsOf(job.job().user()),
                 model.isMoving(job)
                         ? List.of(item("job-cancel", "Cancel the move", KeyCode.C, () -> moves.cancelJob(id)))
-                        : job.isStored() ? ofStored(job) : ofRunning(job)));
+                        : job.isStored() ? ofStored(job) : group.size() > 1 ? ofGroup(group) : ofRunning(job)));
+        return items;
+    }
+
+    private List<MenuItem> ofGroup(List<JobEntry> jobs) {
+        String count = jobs.size() + " jobs";
+        List<MenuItem> items = new ArrayList<>(List.of(
+                item(
+                        "job-move",
+                        "Migrate " + count + "…",
+                        KeyCode.M,
+                        () -> commands.chooseHome().accept(jobs)),
+                item(
+                        "job-best",
+                        "Migrate " + count + " to the best nodes",
+                        KeyCode.B,
+                        () -> moves.moveJobs(jobs, new Destination.Best()))));
+        if (model.shown().filter(cluster -> cluster.jobs().canStore()).isPresent()) {
+            items.add(item(
+                    "job-store", "Hibernate " + count, KeyCode.S, () -> moves.moveJobs(jobs, JobCommands.STORAGE)));
+        }
         return items;
     }
 

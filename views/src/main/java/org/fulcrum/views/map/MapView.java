@@ -354,6 +354,7 @@ public final class MapView extends StackPane {
         if (event.getCode() == KeyCode.ESCAPE) {
             selectedNode = "";
             model.nodes().beginAt("");
+            model.jobMarks().clearSelection();
             model.select(List.of());
         }
     }

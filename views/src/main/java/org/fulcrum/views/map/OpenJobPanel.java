@@ -54,7 +54,7 @@ final class OpenJobPanel extends VBox {
         setId("open-job");
         getStyleClass().add("open-job");
         setVisible(false);
-        setMinHeight(USE_PREF_SIZE);
+        scroll.setMinHeight(Chip.HEIGHT + 2 * CHIP_GAP);
         Controls.collapseWhenHidden(this, parts, ranks);
         Button close = Controls.iconButton("open-job-close", new FontIcon(Feather.X), "Close the job");
         close.setOnAction(event -> model.openJob().ifPresent(job -> model.toggleJob(job.id())));
@@ -100,7 +100,8 @@ final class OpenJobPanel extends VBox {
                                 : ". Cannot migrate: " + NodeWords.of(job.job().obstacle())));
         page.setText(unlisted > 0 ? "and " + unlisted + " more on its page" : "Page of the job");
         return whole.processes().stream()
-                .sorted(Comparator.comparingInt((ProcessSnapshot process) -> jobs.rank(process.key()))
+                .sorted(Comparator.comparing((ProcessSnapshot process) -> jobs.rank(process.key()) < 0)
+                        .thenComparingInt(process -> jobs.rank(process.key()))
                         .thenComparing(ProcessSnapshot::key))
                 .limit(MAX_CHIPS)
                 .toList();

@@ -155,7 +155,9 @@ final class Figures {
                             || !JobOutlook.of(cluster, loss, unit, ZoneOffset.UTC)
                                     .continues())
                     .count();
-            unreachable += OutageText.unreachable(loss).size();
+            unreachable += OutageText.unreachable(loss).stream()
+                    .filter(unit -> !JobOutlook.runsAgain(cluster, unit))
+                    .count();
         }
         long atRisk = unreachable + cluster.jobs().withFailedCheckpoints().size();
         String note = joined(

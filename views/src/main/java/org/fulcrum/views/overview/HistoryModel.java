@@ -49,11 +49,8 @@ final class HistoryModel {
         }
         asking = true;
         Answer.deliver(
-                // A node of release 0.2 has no jobs in its history.
-                archive.snapshotAt(time)
-                        .thenCombine(
-                                archive.jobsAt(time).exceptionally(_ -> List.of()),
-                                (snapshot, jobs) -> new SnapshotIndex(snapshot, ClusterDetails.ofPast(jobs))),
+                archive.pastAt(time)
+                        .thenApply(past -> new SnapshotIndex(past.snapshot(), ClusterDetails.ofPast(past.jobs()))),
                 fxThread,
                 past -> answered(
                         time, Optional.of(past), Formats.time(past.snapshot().takenAt(), zone)),

@@ -8,8 +8,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.views.kit.data.JobOutlook;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.OutageText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
@@ -62,7 +64,10 @@ public final class LossNotices {
         withdrawOutdated(cluster);
     }
 
-    /** Replaces the notices whose nodes are all back. If programs were lost, the overview still says so. */
+    /**
+     * Replaces the notices whose nodes are all back, and removes those that count a job which runs again. If programs
+     * were lost, the overview still says so.
+     */
     private void withdrawOutdated(SnapshotIndex cluster) {
         Map.copyOf(shown).forEach((notice, nodes) -> {
             if (nodes.stream().noneMatch(cluster::isDown)) {
@@ -74,8 +79,17 @@ public final class LossNotices {
                             Notice.Tone.NEUTRAL,
                             (nodes.size() == 1 ? nodes.getFirst() + " is" : nodes.size() + " nodes are") + " back."));
                 }
+            } else if (nodes.stream()
+                    .flatMap(node -> cluster.loss(node).stream())
+                    .anyMatch(loss -> hasRestartedJob(cluster, loss))) {
+                notices.withdraw(notice);
             }
         });
+    }
+
+    private static boolean hasRestartedJob(SnapshotIndex cluster, NodeLoss loss) {
+        return Stream.concat(OutageText.lost(loss).stream(), OutageText.unreachable(loss).stream())
+                .anyMatch(unit -> JobOutlook.runsAgain(cluster, unit));
     }
 
     private void announce(Notice.Tone tone, List<NodeLoss> losses) {

@@ -88,7 +88,9 @@ record OutageRows(SnapshotIndex cluster, OverviewCommands commands, ZoneId zone)
     private Attention.Row down(NodeLoss loss) {
         List<OutageText.Unit> all = Stream.concat(OutageText.lost(loss).stream(), OutageText.unreachable(loss).stream())
                 .toList();
-        long restarting = all.stream().filter(unit -> continues(loss, unit)).count();
+        long restarting = all.stream()
+                .filter(unit -> continues(loss, unit) && !JobOutlook.runsAgain(cluster, unit))
+                .count();
         List<OutageText.Unit> unreachable = OutageText.unreachable(loss).stream()
                 .filter(unit -> !continues(loss, unit))
                 .toList();

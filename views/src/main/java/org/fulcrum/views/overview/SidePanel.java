@@ -25,6 +25,7 @@ final class SidePanel extends VBox {
     private static final double MIN_WIDTH = 300;
     private static final double MAX_WIDTH = 440;
     private static final double SHARE = 0.22;
+    private static final double MIN_ATTENTION_HEIGHT = 96;
     private static final PseudoClass ALARMING = PseudoClass.getPseudoClass("alarming");
 
     private final MapView map;
@@ -56,7 +57,9 @@ final class SidePanel extends VBox {
         unfold.setTooltip(Controls.tooltip(""));
         unfold.setOnAction(event -> pin(true));
         attention.onFold(() -> pin(false));
-        attention.setMinHeight(0);
+        // In a full panel, the other lists shrink, so that the first problem stays visible.
+        attention.setMinHeight(MIN_ATTENTION_HEIGHT);
+        attention.setPrefHeight(MIN_ATTENTION_HEIGHT);
         VBox.setVgrow(attention, Priority.ALWAYS);
         VBox.setVgrow(space, Priority.ALWAYS);
         hoverProperty().subscribe(this::render);
@@ -80,10 +83,10 @@ final class SidePanel extends VBox {
         render();
     }
 
+    /** Shows the problems. The caller must then call {@link #render}. */
     void show(Attention.Findings latest) {
         findings = latest.count();
         attention.show(latest);
-        render();
     }
 
     /** Folds or unfolds the panel if that is due. */

@@ -72,7 +72,7 @@ final class ProgramColumns {
                 table.addColumn("Runs on", 72, ProgramEntry::node),
                 Comparator.comparing(ProgramEntry::node, NameOrder.INSTANCE));
         sortable(table.addColumn("State", 92, this::state), Comparator.comparing(ProgramEntry::state));
-        text("User", 56, p -> PlainText.of(p.user()));
+        text("User", 66, p -> PlainText.of(p.user()));
         List<TableColumn<ProgramEntry, String>> ofJobs = List.of(
                 jobColumn("Movable", 76, ProgramColumns::movable, ProgramColumns::movable),
                 jobColumn(
@@ -133,7 +133,7 @@ final class ProgramColumns {
     }
 
     private static String movable(SnapshotIndex cluster, JobEntry job) {
-        return BlockedJob.of(cluster, job).isPresent() ? "no" : "yes";
+        return BlockedJob.of(cluster, job).isPresent() ? "no" : cluster.jobs().isExamined(job) ? "yes" : "unknown";
     }
 
     private static String timeLeft(SnapshotIndex cluster, JobEntry job) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Shows the tasks. Takes no space while there is none. */
 public final class TaskPanel extends VBox {
     private static final double MAX_HEIGHT_SHARE = 0.36;
+    private static final double MIN_HEIGHT = 40;
 
     private final Tasks tasks;
     private final VBox list = new VBox(10);
@@ -28,7 +29,7 @@ public final class TaskPanel extends VBox {
         setId("tasks");
         getStyleClass().add("task-panel");
         setVisible(false);
-        setMinHeight(USE_PREF_SIZE);
+        scroll.setMinHeight(MIN_HEIGHT);
         Controls.collapseWhenHidden(this);
         scroll.setFitToWidth(true);
         scroll.setHbarPolicy(ScrollPane.ScrollBarPolicy.NEVER);

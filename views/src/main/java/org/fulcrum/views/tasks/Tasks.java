@@ -199,7 +199,9 @@ final class Tasks {
                 "drain-" + node.name(),
                 "Drain " + node.name(),
                 Formats.count(state.remaining()) + " left"
-                        + (state.stuck().isEmpty() ? "" : ", and some cannot leave now")
+                        + (state.stuck().isEmpty()
+                                ? ""
+                                : state.remaining() == 1 ? ", which cannot leave now" : ", and some cannot leave now")
                         + (state.reason().isEmpty() ? "" : " (" + PlainText.of(state.reason()) + ")"),
                 state.stuck().isEmpty() ? Task.State.ACTIVE : Task.State.OBSTACLE,
                 actions,

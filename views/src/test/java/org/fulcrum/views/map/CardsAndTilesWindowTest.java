@@ -20,6 +20,7 @@ import javafx.stage.Stage;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.testing.SecondTier;
@@ -40,6 +41,24 @@ class CardsAndTilesWindowTest extends MapWindow {
     @Start
     void start(Stage stage) {
         open(stage);
+    }
+
+    @Test
+    void nodeThatIsBackKeepsItsHeightAndOffersTheDismissal(FxRobot robot) throws TimeoutException {
+        ClusterBuilder cluster = new ClusterBuilder().nodes(Samples.node("n1"), Samples.node("n2"));
+        show(cluster.build());
+        robot.moveTo(0, 0); // under the pointer, no card changes its height
+        until(() -> text(robot, CARD_N2).contains("No program runs here"));
+        double height = robot.lookup(CARD_N2).queryAs(Region.class).getMinHeight();
+
+        NodeLoss death = Samples.death("n2", Samples.process("n2", 9, "n2"));
+        show(cluster.losses(new NodeLoss("n2", death.site(), death.since(), true, death.programs()))
+                .build());
+        until(() -> text(robot, CARD_N2).contains("Dismiss outage: 1 program lost"));
+
+        assertEquals(height, robot.lookup(CARD_N2).queryAs(Region.class).getMinHeight());
+        robot.clickOn(CARD_N2 + " .past-loss");
+        until(() -> operator.dismissed.equals(List.of("n2")));
     }
 
     @Test

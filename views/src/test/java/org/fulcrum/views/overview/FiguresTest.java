@@ -97,4 +97,12 @@ class FiguresTest {
                         .getLast()
                         .value());
     }
+
+    @Test
+    void restartedJobIsNoLongerAtRisk() {
+        assertEquals(
+                "WARNING 1 1 at risk",
+                firstTwo(new SlurmSamples().silentNodeWithOneProtectedJob().afterRestart())
+                        .getLast());
+    }
 }

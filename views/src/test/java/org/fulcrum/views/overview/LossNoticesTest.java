@@ -8,6 +8,8 @@ import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.SlurmSamples;
+import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +58,30 @@ class LossNoticesTest {
         show(new NodeLoss("n2", "a", death.since().plusSeconds(600), false, death.programs()));
 
         assertEquals(List.of("n2 has died."), texts);
+    }
+
+    @Test
+    void noticeOfAnOutageEndsWhenItsJobRunsAgain() {
+        LossNotices toasts = new LossNotices(
+                new Notice.Board() {
+                    @Override
+                    public void show(Notice notice) {
+                        texts.add(notice.text());
+                    }
+
+                    @Override
+                    public void withdraw(Notice notice) {
+                        texts.remove(notice.text());
+                    }
+                },
+                _ -> {});
+        SlurmSamples cluster = new SlurmSamples();
+        toasts.apply(cluster.build());
+        toasts.apply(cluster.silentNodeWithOneProtectedJob().build());
+        assertEquals(1, texts.size());
+
+        toasts.apply(cluster.afterRestart().build());
+        assertEquals(List.of(), texts);
     }
 
     private void show(NodeLoss... losses) {

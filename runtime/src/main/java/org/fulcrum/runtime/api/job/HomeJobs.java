@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param jobs the living jobs, and the latest jobs that have ended; the first node of a site adds the stored jobs
  * @param obstacles why single processes cannot move, by pid
  * @param switchOff whether the machine is safe to switch off; empty from a node of release 0.2
- * @param obstacleKinds the words of the {@code ObstacleKind}s of jobs, by id; empty from a node of release 0.3
+ * @param obstacleKinds the word of the {@code ObstacleKind} of each examined job, by id; an empty word if it has none.
+ *     A node of release 0.3 sends no entries
  * @param restarts the protected jobs of absent nodes; only the first node of a site reports them
  */
 public record HomeJobs(

@@ -18,6 +18,7 @@ import javafx.application.Platform;
 import javafx.geometry.Bounds;
 import javafx.scene.Node;
 import javafx.scene.control.Labeled;
+import javafx.scene.control.TextArea;
 import javafx.scene.input.KeyCode;
 import javafx.stage.Window;
 import org.fulcrum.app.Main;
@@ -160,7 +161,9 @@ final class ConsoleRobot {
 
     private String text(String selector) {
         return findVisible(selector)
-                .map(node -> node instanceof Labeled labeled ? labeled.getText() : node.getAccessibleText())
+                .map(node -> node instanceof Labeled labeled
+                        ? labeled.getText()
+                        : node instanceof TextArea area ? area.getText() : node.getAccessibleText())
                 .orElse("");
     }
 

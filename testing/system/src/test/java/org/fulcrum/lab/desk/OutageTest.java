@@ -84,6 +84,7 @@ class OutageTest {
             await(lab, "n2 is back", "events", "--kind", "node");
             console.press("#screen-overview");
             console.awaitGone("#card-n2 .loss-count");
+            console.awaitGone("#card-n2 .past-loss");
             assertTrue(programs.stream().allMatch(program -> program.caller().isAlive()));
             lab.fulcrum("n1", "migrate", programs.getFirst().key(), "home").requireSuccess();
         }

@@ -55,6 +55,8 @@ class SlurmTroubleAtDeskTest extends SlurmSite {
                 console.read("#task-reboot-status", "0 of 4 nodes are done. Expected end");
                 console.type(srun + " .attention-text", "SPACE");
                 assertContains(last.name(), console.read(srun + " .attention-details", first.name()));
+                console.point("#job-" + idOf(wide));
+                console.see("#card-n3 .slurm-job:sibling");
                 console.pictures("blocked-reboot");
 
                 console.shortcut("DIGIT8");
@@ -63,6 +65,11 @@ class SlurmTroubleAtDeskTest extends SlurmSite {
                         console, "#readiness-obstacles .table-cell", "multi-node job without a job network", "n2, n3");
                 awaitTexts(console, "#readiness-jobs .table-cell", wide.name());
                 console.pictures("readiness");
+                console.shortcut("E");
+                console.read("#full-texts", "list the partition in slurm.movable");
+                console.pictures("full-texts");
+                console.type("#full-texts", "ESCAPE");
+                console.awaitGone("#full-texts");
 
                 console.shortcut("DIGIT1");
                 console.type("#task-reboot-stop", "SPACE");
@@ -144,14 +151,34 @@ class SlurmTroubleAtDeskTest extends SlurmSite {
                 console.see("#job-" + id);
                 console.see("#job-" + idOf(plain));
                 lab.off("n2");
+                run("fulcrum reboot n2");
                 awaitTexts(console, "#card-n2 .loss-outlook", "from its checkpoint of", "no known checkpoint");
                 console.read("#attention-silent-n2 .attention-text", "1 job restarts; 1 job is unreachable");
                 console.read("#figure-jobs:warning", "2 at risk");
+                console.see("#turn-n2:failed");
                 console.pictures("dead-node-outlook");
             } finally {
+                attempt("fulcrum reboot --cancel");
                 lab.on("n2");
                 attempt("scontrol update NodeName=n2 State=RESUME");
             }
+        }
+    }
+
+    @Test
+    void selectedJobsMigrateTogether() throws IOException {
+        try (BatchJob one = new BatchJob(lab, "-w n1", WAIT);
+                BatchJob other = new BatchJob(lab, "-w n3", WAIT);
+                ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
+            console.addToSelection("#job-" + idOf(one));
+            console.type("#job-" + idOf(other), "SPACE");
+            console.drag("#job-" + idOf(one), "#card-n4");
+            console.read(".verdict-effect", "one after the other");
+            console.picture(ConsoleAtDesk.PICTURES.resolve("real-two-jobs.png"));
+            console.drop();
+
+            awaitOutput("2", "n1", "squeue -h -t R -w n4 -n trial | wc -l");
+            console.read(".toast", "2 of 2 jobs moved");
         }
     }
 

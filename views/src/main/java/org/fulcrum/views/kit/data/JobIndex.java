@@ -198,6 +198,14 @@ public final class JobIndex {
                 .flatMap(ObstacleKind::named);
     }
 
+    /** Returns whether the nodes have examined all parts of a job for obstacles. */
+    public boolean isExamined(JobEntry job) {
+        return job.reportedParts().stream()
+                .allMatch(part -> Optional.ofNullable(reports.get(part.home()))
+                        .filter(report -> report.obstacleKinds().containsKey(part.id()))
+                        .isPresent());
+    }
+
     /** Returns the number of nodes that have reported their jobs. */
     public int reportCount() {
         return reports.size();

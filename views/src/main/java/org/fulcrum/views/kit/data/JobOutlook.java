@@ -14,6 +14,14 @@ import org.fulcrum.runtime.api.job.JobSnapshot;
  * @param continues whether the job has continued from a checkpoint, or will do so
  */
 public record JobOutlook(boolean continues, String text) {
+    /** Returns whether a job of an outage runs again, on any node. */
+    public static boolean runsAgain(SnapshotIndex cluster, OutageText.Unit job) {
+        return cluster.jobs()
+                .job(job.jobId())
+                .filter(found -> !found.hasEnded() && !found.isStored())
+                .isPresent();
+    }
+
     /** Returns the outlook for one job of an outage. */
     public static JobOutlook of(SnapshotIndex cluster, NodeLoss loss, OutageText.Unit job, ZoneId zone) {
         Optional<JobEntry> again = cluster.jobs().job(job.jobId()).filter(found -> !found.hasEnded());

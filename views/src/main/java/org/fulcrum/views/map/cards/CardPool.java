@@ -97,6 +97,7 @@ public final class CardPool {
             control.showChips(
                     subject -> chip(subject, cluster.jobs(), showsMemory),
                     unmanaged,
+                    model.jobMarks(),
                     all,
                     cluster.snapshot().takenAt());
             control.showMarks(model.nodes().contains(card.name()), model.refusesDrag(card.node()));
@@ -152,7 +153,9 @@ public final class CardPool {
     private ChipSlots.Freedom freedom() {
         return model.drag().isPresent()
                 ? ChipSlots.Freedom.FROZEN
-                : model.isHeld() ? ChipSlots.Freedom.HELD : ChipSlots.Freedom.ANY;
+                : model.hasFirstReports()
+                        ? ChipSlots.Freedom.REARRANGE
+                        : model.isHeld() ? ChipSlots.Freedom.HELD : ChipSlots.Freedom.ANY;
     }
 
     /** Returns the up-to-date chip of a program that is on no card. */

@@ -30,7 +30,9 @@ final class ChipSlots {
         /** Chips may come and go, but none changes its place: the pointer is on the map. */
         HELD,
         /** Gaps may also be closed. */
-        ANY
+        ANY,
+        /** Gaps are closed at once: jobs have just taken the places of their processes. */
+        REARRANGE
     }
 
     private static final Comparator<ProcessSnapshot> BY_INTEREST =
@@ -88,7 +90,8 @@ final class ChipSlots {
             }
         }
         // The time runs backwards when the user goes into the past.
-        if (freedom == Freedom.ANY && Math.abs(nowMillis - changedAtMillis) >= QUIET_MILLIS) {
+        if (freedom == Freedom.REARRANGE
+                || freedom == Freedom.ANY && Math.abs(nowMillis - changedAtMillis) >= QUIET_MILLIS) {
             slots.removeIf(Optional::isEmpty);
         }
     }

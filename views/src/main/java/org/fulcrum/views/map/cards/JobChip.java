@@ -14,7 +14,7 @@ import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.ProtectionText;
 import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
-import org.fulcrum.views.map.model.MapDrag;
+import org.fulcrum.views.map.model.JobMarks;
 import org.fulcrum.views.map.model.MapModel;
 import org.kordamp.ikonli.feather.Feather;
 import org.kordamp.ikonli.javafx.FontIcon;
@@ -28,7 +28,7 @@ public final class JobChip extends Chip {
     private static final double NARROW_WIDTH = 400;
 
     private static final PseudoClass PART = PseudoClass.getPseudoClass("part");
-    private static final PseudoClass SIBLING = PseudoClass.getPseudoClass("sibling");
+    static final PseudoClass SIBLING = PseudoClass.getPseudoClass("sibling");
 
     private static final PseudoClass AT_RISK = PseudoClass.getPseudoClass("at-risk");
     private static final PseudoClass BLOCKED = PseudoClass.getPseudoClass("blocked");
@@ -112,9 +112,11 @@ public final class JobChip extends Chip {
                                 : "Click to see its processes. Drag it to another node to migrate it."));
         hasTime = !time.isEmpty();
         fitToWidth();
-        pseudoClassStateChanged(SELECTED, isOpen);
+        pseudoClassStateChanged(SELECTED, isOpen || model.jobMarks().isSelected(jobId));
         pseudoClassStateChanged(PART, job.hasParts());
-        pseudoClassStateChanged(SIBLING, !isOpen && (model.isPartOfOpenJob(job) || model.isPointedAt(job)));
+        pseudoClassStateChanged(
+                SIBLING,
+                !isOpen && (model.isPartOfOpenJob(job) || model.jobMarks().isPointedAt(JobMarks.commonName(job))));
         pseudoClassStateChanged(BLOCKED, !state.obstacle().isEmpty() && !state.isMoving());
         pseudoClassStateChanged(
                 AT_RISK,
@@ -122,10 +124,7 @@ public final class JobChip extends Chip {
                         .checkpoints()
                         .filter(known -> !known.problem().isEmpty())
                         .isPresent());
-        showDragged(model.drag()
-                .flatMap(MapDrag::job)
-                .filter(dragged -> dragged.id().equals(jobId))
-                .isPresent());
+        showDragged(model.drag().filter(drag -> drag.jobIds().contains(jobId)).isPresent());
         setAccessibleText("job " + name + " of " + user + ", " + place + time + (wait.isEmpty() ? "" : ", " + wait)
                 + (state.obstacle().isEmpty() ? "" : ", cannot move")
                 + job.job()

@@ -64,6 +64,11 @@ final class LossList extends VBox {
                 .toList();
     }
 
+    /** Returns the numbers of the shown loss. */
+    String summary() {
+        return count.getText();
+    }
+
     void show(NodeLoss loss, SnapshotIndex cluster, boolean canDismiss) {
         dismiss.setVisible(canDismiss);
         Map<OutageText.Unit, JobOutlook> outlooks = new HashMap<>();

@@ -33,6 +33,7 @@ import org.fulcrum.views.kit.data.LocalSite;
 import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.data.SwitchOff;
+import org.fulcrum.views.map.model.JobMarks;
 import org.fulcrum.views.map.model.MapCard;
 import org.fulcrum.views.map.model.NodeText;
 import org.fulcrum.views.map.model.Preflight;
@@ -86,7 +87,8 @@ public final class NodeCard extends VBox implements NodeControl {
     private final Label emptyText = Controls.label("card-note");
     private final Hyperlink more = new Hyperlink();
     private final Label rebootNote = Controls.label("reboot-note");
-    private final HBox footer = new HBox(more, Controls.space(), rebootNote);
+    private final Hyperlink pastLoss = new Hyperlink();
+    private final HBox footer = new HBox(8, more, Controls.space(), pastLoss, rebootNote);
     private final Rectangle clip = new Rectangle();
     private @Nullable MapCard shown;
     private List<Optional<Region>> content = List.of();
@@ -111,8 +113,10 @@ public final class NodeCard extends VBox implements NodeControl {
         absence.setWrapText(true);
         more.getStyleClass().add("card-more");
         more.setOnAction(event -> actions.showMore().run());
+        pastLoss.getStyleClass().addAll("card-more", "past-loss");
+        pastLoss.setOnAction(event -> actions.dismiss().run());
         footer.setMinHeight(FOOTER_HEIGHT);
-        Controls.collapseWhenHidden(deadBadge, age, maintain, facts, absence, losses, chips, footer);
+        Controls.collapseWhenHidden(deadBadge, age, maintain, facts, absence, losses, chips, footer, pastLoss);
         getChildren().addAll(header(palette), facts, chips, footer, absence, losses);
     }
 
@@ -131,7 +135,11 @@ public final class NodeCard extends VBox implements NodeControl {
         double own = card.isAbsent()
                 ? FRAME_HEIGHT + (card.off().isPresent() ? OFF_HEIGHT : 0)
                 : frameHeight(card.slurm().isPresent()) + rows * ChipArea.ROW_HEIGHT;
-        return own + card.loss().map(loss -> GAP + LossList.heightFor(loss)).orElse(0.0);
+        return own
+                + card.loss()
+                        .filter(_ -> card.isAbsent())
+                        .map(loss -> GAP + LossList.heightFor(loss))
+                        .orElse(0.0);
     }
 
     private HBox header(HomePalette palette) {
@@ -190,8 +198,12 @@ public final class NodeCard extends VBox implements NodeControl {
                                         : "\n"
                                                 + PlainText.of("Ordered by " + off.orderedBy()
                                                         + (off.reason().isEmpty() ? "" : ": " + off.reason())))));
-        losses.setVisible(card.loss().isPresent());
+        losses.setVisible(card.loss().isPresent() && card.isAbsent());
         card.loss().ifPresent(loss -> losses.show(loss, cluster, canDismiss));
+        // The card of a node that is back has no room for the list. The side panel names the lost jobs.
+        pastLoss.setVisible(card.loss().isPresent());
+        pastLoss.setDisable(!canDismiss);
+        pastLoss.setText(card.loss().isPresent() ? "Dismiss outage: " + losses.summary() : "");
         pseudoClassStateChanged(NOT_RESPONDING, card.isNotResponding());
         pseudoClassStateChanged(DEAD, card.loss().isPresent());
         pseudoClassStateChanged(OFF, card.off().isPresent());
@@ -239,12 +251,17 @@ public final class NodeCard extends VBox implements NodeControl {
      *
      * @param all the number of all jobs and programs on the node
      */
-    void showChips(Function<ProcessSnapshot, Chip> chipOf, List<SlurmOverview.Job> unmanaged, int all, Instant now) {
+    void showChips(
+            Function<ProcessSnapshot, Chip> chipOf,
+            List<SlurmOverview.Job> unmanaged,
+            JobMarks marks,
+            int all,
+            Instant now) {
         List<Optional<Region>> places = new ArrayList<>();
         slots.slots().forEach(slot -> places.add(slot.map(chipOf)));
         for (int i = 0; i < Math.min(unmanaged.size(), 2 * CardLayout.MAX_CHIP_ROWS); i++) {
             if (i == slurmRows.size()) {
-                slurmRows.add(new SlurmJobRow());
+                slurmRows.add(new SlurmJobRow(marks));
             }
             slurmRows.get(i).show(unmanaged.get(i), now);
             places.add(Optional.of(slurmRows.get(i)));

@@ -4,33 +4,35 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.fulcrum.runtime.api.ProcessSnapshot;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 
-/** Combines the preflight checks of several programs for one node. */
-final class GroupPreflight {
+/**
+ * Combines the preflight checks of several programs or jobs for one node.
+ *
+ * @param plural the word for several subjects
+ * @param check begins the check of one subject
+ */
+record GroupPreflight<T>(String plural, Function<T, String> nameOf, BiConsumer<T, Consumer<Preflight>> check) {
     /** Max number of programs that are checked in advance. Their home nodes check the others when they move. */
     static final int MAX_CHECKS = 32;
 
-    private GroupPreflight() {}
-
     /** Calls the listener immediately with the current state, and again whenever an answer arrives. */
-    static void request(
-            PreflightCache cache, List<ProcessSnapshot> programs, String node, Consumer<Preflight> listener) {
-        List<ProcessSnapshot> elsewhere = programs.stream()
-                .filter(program -> !program.node().equals(node))
-                .toList();
+    void request(List<T> subjects, Predicate<T> isThere, Consumer<Preflight> listener) {
+        List<T> elsewhere = subjects.stream().filter(isThere.negate()).toList();
         if (elsewhere.size() <= 1) {
-            cache.request(elsewhere.isEmpty() ? programs.getFirst() : elsewhere.getFirst(), node, listener);
+            check.accept(elsewhere.isEmpty() ? subjects.getFirst() : elsewhere.getFirst(), listener);
             return;
         }
-        List<ProcessSnapshot> checked = elsewhere.stream().limit(MAX_CHECKS).toList();
-        Map<ProcessSnapshot, Preflight> answers = new LinkedHashMap<>();
-        for (ProcessSnapshot program : checked) {
-            cache.request(program, node, answer -> {
-                answers.put(program, answer);
+        List<T> checked = elsewhere.stream().limit(MAX_CHECKS).toList();
+        Map<T, Preflight> answers = new LinkedHashMap<>();
+        for (T subject : checked) {
+            check.accept(subject, answer -> {
+                answers.put(subject, answer);
                 if (answers.size() == checked.size()) {
                     listener.accept(combine(answers, elsewhere.size() - checked.size()));
                 }
@@ -39,7 +41,7 @@ final class GroupPreflight {
     }
 
     /** The move of a group is possible if at least one program may move. The reasons name those that would stay. */
-    private static Preflight combine(Map<ProcessSnapshot, Preflight> answers, int unchecked) {
+    private Preflight combine(Map<T, Preflight> answers, int unchecked) {
         if (answers.containsValue(new Preflight.Checking())) {
             return new Preflight.Checking();
         }
@@ -50,14 +52,16 @@ final class GroupPreflight {
         boolean allRefused = unchecked == 0 && answers.values().stream().allMatch(Preflight::refuses);
         List<Reason> reasons = new ArrayList<>();
         String rest = unchecked == 0 ? "" : "; " + unchecked + " more were not checked";
-        reasons.add(Reason.note("group", movable + " of " + answers.size() + " programs can move" + rest));
+        reasons.add(Reason.note("group", movable + " of " + answers.size() + " " + plural + " can move" + rest));
         long bytes = 0;
         double pauseMillis = 0;
-        for (Map.Entry<ProcessSnapshot, Preflight> entry : answers.entrySet()) {
-            String name = ProcessText.shortName(entry.getKey());
+        double totalMillis = 0;
+        for (Map.Entry<T, Preflight> entry : answers.entrySet()) {
+            String name = nameOf.apply(entry.getKey());
             if (entry.getValue() instanceof Preflight.Answered(Verdict verdict)) {
                 if (verdict.possible()) {
                     bytes += verdict.estimatedBytes();
+                    totalMillis += verdict.estimatedTotalMillis();
                     pauseMillis = Math.max(pauseMillis, verdict.estimatedPauseMillis());
                 } else {
                     reasons.add(Reason.blocker("stays", name + " stays: " + verdict.blockers()));
@@ -66,6 +70,6 @@ final class GroupPreflight {
                 reasons.add(Reason.note("unanswered", name + ": " + why));
             }
         }
-        return new Preflight.Answered(new Verdict(!allRefused, reasons, bytes, pauseMillis));
+        return new Preflight.Answered(new Verdict(!allRefused, reasons, bytes, pauseMillis, totalMillis));
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.kit.data.JobCommands;
+import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeCommands;
 
 /**
@@ -13,6 +14,7 @@ import org.fulcrum.views.kit.data.NodeCommands;
  * @param sites commands in the menu of a site
  * @param showNode opens the screen of a node
  * @param chooseNode opens the list of nodes, from which the user chooses the target of programs
+ * @param chooseHome does the same for the new home of several jobs
  * @param jobs commands for whole jobs
  */
 public record MapCommands(
@@ -20,4 +22,5 @@ public record MapCommands(
         SiteCommands sites,
         Consumer<String> showNode,
         Consumer<List<ProcessKey>> chooseNode,
+        Consumer<List<JobEntry>> chooseHome,
         JobCommands jobs) {}

@@ -70,9 +70,17 @@ public final class MapController {
 
     /** Starts to drag a job to a new home. Returns false if the user cannot order this now. */
     public boolean startJobDrag(String id) {
-        Optional<JobEntry> job = moves.movableJob(id);
-        job.map(MapDrag::of).ifPresent(model::drag);
-        return job.isPresent();
+        return startJobDrag(List.of(id));
+    }
+
+    /** Does the same for those of several jobs that can move. */
+    public boolean startJobDrag(List<String> ids) {
+        List<JobEntry> jobs =
+                ids.stream().flatMap(id -> moves.movableJob(id).stream()).toList();
+        if (!jobs.isEmpty()) {
+            model.drag(MapDrag.ofJobs(jobs));
+        }
+        return !jobs.isEmpty();
     }
 
     /** Asks whether the dragged programs can move to the node that the mouse pointer has entered. */
@@ -88,7 +96,7 @@ public final class MapController {
                     .ifPresent(drag -> model.drag(drag.at(over, Optional.of(answer))));
             started.job()
                     .ifPresentOrElse(
-                            job -> requestPreflight(job, node, listener),
+                            _ -> checkJobs(started.jobs(), node, listener),
                             () -> requestPreflight(started.programs(), node, listener));
         });
     }
@@ -106,7 +114,7 @@ public final class MapController {
             Preflight result = drag.preflight().orElseGet(Preflight.Checking::new);
             drag.job()
                     .ifPresentOrElse(
-                            job -> orderMove(job, node, result), () -> orderMove(drag.programs(), node, result));
+                            _ -> moveJobs(drag.jobs(), node, result), () -> orderMove(drag.programs(), node, result));
             dropListener.run();
         }));
     }
@@ -126,8 +134,18 @@ public final class MapController {
     /** Asks whether programs can move to a node. Calls the listener immediately, and again with the answer. */
     public void requestPreflight(List<ProcessSnapshot> programs, String node, Consumer<Preflight> listener) {
         if (!refusesAsDown(node, listener)) {
-            GroupPreflight.request(preflight, programs, node, listener);
+            new GroupPreflight<ProcessSnapshot>(
+                            "programs",
+                            ProcessText::shortName,
+                            (program, answer) -> preflight.request(program, node, answer))
+                    .request(programs, program -> program.node().equals(node), listener);
         }
+    }
+
+    /** Does the same for a new home of one or more jobs. */
+    public void checkJobs(List<JobEntry> jobs, String node, Consumer<Preflight> listener) {
+        new GroupPreflight<JobEntry>("jobs", JobEntry::shortName, (job, answer) -> requestPreflight(job, node, answer))
+                .request(jobs, job -> job.home().equals(node), listener);
     }
 
     /** Asks whether a job can get a node as its new home. Calls the listener immediately, and again with the answer. */
@@ -168,8 +186,17 @@ public final class MapController {
                                 programs.stream().map(ProcessSnapshot::key).toList(), new Destination.Node(node)));
     }
 
-    /** Gives a job a new home, unless preflight has found that this is impossible. */
-    public void orderMove(JobEntry job, String node, Preflight result) {
+    /** Gives one or more jobs a new home, unless preflight has found that this is impossible. */
+    public void moveJobs(List<JobEntry> jobs, String node, Preflight result) {
+        if (jobs.size() == 1) {
+            orderMove(jobs.getFirst(), node, result);
+        } else {
+            refusalNotice(jobs.size() + " jobs", node, result)
+                    .ifPresentOrElse(notices::show, () -> moves.moveJobs(jobs, new Destination.Node(node)));
+        }
+    }
+
+    private void orderMove(JobEntry job, String node, Preflight result) {
         // The refusal of a hibernation offers a remedy, and costs no pause.
         Optional<Notice> refusal =
                 refusalNotice(job.shortName(), node, result).filter(_ -> !node.equals(MoveCost.STORAGE));

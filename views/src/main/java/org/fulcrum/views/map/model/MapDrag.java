@@ -12,25 +12,36 @@ import org.fulcrum.views.kit.data.JobEntry;
  * @param programs latest information about the programs; not empty
  * @param over name of the node under the mouse pointer
  * @param preflight state of the preflight check for a move to that node
- * @param job the job that gets a new home; {@code programs} then has its total
+ * @param jobs the jobs that get a new home; {@code programs} then has their totals
  */
 public record MapDrag(
-        List<ProcessSnapshot> programs, Optional<String> over, Optional<Preflight> preflight, Optional<JobEntry> job) {
+        List<ProcessSnapshot> programs, Optional<String> over, Optional<Preflight> preflight, List<JobEntry> jobs) {
     static MapDrag of(List<ProcessSnapshot> programs) {
-        return new MapDrag(programs, Optional.empty(), Optional.empty(), Optional.empty());
+        return new MapDrag(programs, Optional.empty(), Optional.empty(), List.of());
     }
 
-    static MapDrag of(JobEntry job) {
-        return new MapDrag(List.of(job.total()), Optional.empty(), Optional.empty(), Optional.of(job));
+    static MapDrag ofJobs(List<JobEntry> jobs) {
+        return new MapDrag(jobs.stream().map(JobEntry::total).toList(), Optional.empty(), Optional.empty(), jobs);
+    }
+
+    /** Returns the first of the dragged jobs. */
+    public Optional<JobEntry> job() {
+        return jobs.stream().findFirst();
+    }
+
+    public List<String> jobIds() {
+        return jobs.stream().map(JobEntry::id).toList();
     }
 
     MapDrag at(Optional<String> node, Optional<Preflight> result) {
-        return new MapDrag(programs, node, result, job);
+        return new MapDrag(programs, node, result, jobs);
     }
 
     /** Returns a short name for use in a sentence. */
     public String name() {
-        return job.map(JobEntry::shortName).orElseGet(() -> ProcessText.shortName(programs));
+        return jobs.size() > 1
+                ? jobs.size() + " jobs"
+                : job().map(JobEntry::shortName).orElseGet(() -> ProcessText.shortName(programs));
     }
 
     public List<ProcessKey> keys() {

@@ -41,8 +41,8 @@ public final class MapModel {
     private boolean pointerOnMap;
     private boolean hasFirstReports;
     private String openJobId = "";
-    private String pointedJobId = "";
     private Runnable listener = () -> {};
+    private final JobMarks jobMarks = new JobMarks(this::job, () -> listener.run());
     private final NodeSelection nodes = new NodeSelection(this::selectableNodes, () -> listener.run());
 
     /** Sets the listener that is called after every change. */
@@ -69,10 +69,13 @@ public final class MapModel {
             }
         }
         selected.removeIf(key -> process(key).isEmpty());
+        jobMarks.update();
         MapDrag before = drag;
         if (before != null) {
             Optional<MapDrag> left = before.job().isPresent()
-                    ? job(before.job().get().id()).map(MapDrag::of)
+                    ? Optional.of(jobs(before.jobIds()))
+                            .filter(jobs -> !jobs.isEmpty())
+                            .map(MapDrag::ofJobs)
                     : Optional.of(processes(before.keys()))
                             .filter(programs -> !programs.isEmpty())
                             .map(MapDrag::of);
@@ -259,6 +262,11 @@ public final class MapModel {
                 .filter(job -> !job.hasEnded());
     }
 
+    /** Returns those of the jobs that have not ended. */
+    public List<JobEntry> jobs(List<String> ids) {
+        return ids.stream().flatMap(id -> job(id).stream()).toList();
+    }
+
     /** Returns the job of a process. */
     public Optional<JobEntry> jobOf(ProcessKey key) {
         return Optional.ofNullable(live).flatMap(cluster -> cluster.jobs().of(key));
@@ -290,19 +298,9 @@ public final class MapModel {
         return live == null ? 0 : live.slurm().waitingJobs();
     }
 
-    /** Records whether the pointer or the keyboard focus is on a part of a multi-node job. */
-    public void pointAt(String partId, boolean isThere) {
-        String wholeId =
-                job(partId).filter(JobEntry::hasParts).map(JobEntry::wholeId).orElse("");
-        if (!wholeId.isEmpty() && isThere != wholeId.equals(pointedJobId)) {
-            pointedJobId = isThere ? wholeId : "";
-            listener.run();
-        }
-    }
-
-    /** Returns whether the user points at any part of a job. */
-    public boolean isPointedAt(JobEntry job) {
-        return job.wholeId().equals(pointedJobId);
+    /** Returns the selected jobs, and the job at which the user points. */
+    public JobMarks jobMarks() {
+        return jobMarks;
     }
 
     /** Returns the name and the role of the console's user. */

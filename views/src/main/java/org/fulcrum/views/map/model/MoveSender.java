@@ -12,9 +12,9 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.JobOrder;
@@ -25,6 +25,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
 import org.fulcrum.views.kit.data.Notice;
@@ -174,59 +175,94 @@ public final class MoveSender {
                 return;
             }
             JobMoveChoice order = new JobMoveChoice(job, to, isForced);
-            Consumer<Notice> answered = notice -> {
-                inProgress.remove(id);
-                if (order.usesStorage()) {
-                    storageOrders.remove(job.wholeId());
-                }
-                order.parts().forEach(part -> model.ordered(part, false));
-                notices.show(notice);
-            };
-            inProgress.put(id, () -> cancelJob(id));
-            if (order.usesStorage()) {
-                storageOrders.add(job.wholeId());
-            }
-            order.parts().forEach(part -> model.ordered(part, true));
-            Answer.deliver(
-                    order.send(operator.jobs()),
-                    fxThread,
-                    result -> {
-                        Notice notice = order.notice(result).orElseGet(() -> notice(order.subject(), result));
-                        if (canUndo && result.succeeded()) {
-                            notice = notice.withAction(
-                                    order.undoLabel(), history.add(() -> askAndMoveJob(id, order.origin(), false)));
-                        }
-                        Optional<String> remedy = order.remedy(result);
-                        answered.accept(
-                                remedy.isPresent()
-                                        ? notice.withAction(remedy.get(), () -> moveJob(id, to, canUndo, true))
-                                        : notice);
-                    },
-                    why -> answered.accept(
-                            order.usesStorage()
-                                    ? Notice.of(Notice.Tone.WARNING, order.failure(why))
-                                    : failure(job.shortName(), to, why)));
+            send(
+                    order,
+                    (result, notice) -> notices.show(
+                            canUndo && result.filter(MoveResult::succeeded).isPresent()
+                                    ? notice.withAction(
+                                            order.undoLabel(),
+                                            history.add(() -> askAndMoveJob(id, order.origin(), false)))
+                                    : result.flatMap(order::remedy)
+                                            .map(remedy ->
+                                                    notice.withAction(remedy, () -> moveJob(id, to, canUndo, true)))
+                                            .orElse(notice)));
         });
+    }
+
+    /** Migrates or hibernates several running jobs, with one question, one notice and one undo. */
+    public void moveJobs(List<JobEntry> jobs, Destination to) {
+        Map<String, Destination> targets = new LinkedHashMap<>();
+        Set<String> wholeIds = new HashSet<>();
+        for (JobEntry job : jobs) {
+            if (to.equals(JobCommands.STORAGE)
+                    ? wholeIds.add(job.wholeId())
+                    : !to.word().equals(job.home())) {
+                targets.put(job.id(), to);
+            }
+        }
+        JobGroupOrder order = new JobGroupOrder(this, targets, this::showWithUndo);
+        jobs.stream()
+                .flatMap(job ->
+                        new JobMoveChoice(job, to, false).question(model.waitingJobs(), order::sendNext).stream())
+                .findFirst()
+                .map(first -> new Notice.Question(
+                        "Hibernate " + Formats.quantity(targets.size(), "job") + "?", first.text(), first.action()))
+                .ifPresentOrElse(notices::ask, order::sendNext);
+    }
+
+    private void showWithUndo(Notice summary, Map<String, Destination> origins) {
+        JobGroupOrder undo = new JobGroupOrder(this, origins, (undone, _) -> notices.show(undone));
+        notices.show(origins.isEmpty() ? summary : summary.withAction("Undo", history.add(undo::sendNext)));
+    }
+
+    /**
+     * Sends the order for one job. {@code onAnswer} receives the result, unless the request has failed, and its text.
+     */
+    void send(JobMoveChoice order, BiConsumer<Optional<MoveResult>, Notice> onAnswer) {
+        JobEntry job = order.job();
+        BiConsumer<Optional<MoveResult>, Notice> answered = (result, notice) -> {
+            inProgress.remove(job.id());
+            if (order.usesStorage()) {
+                storageOrders.remove(job.wholeId());
+            }
+            order.parts().forEach(part -> model.ordered(part, false));
+            onAnswer.accept(result, notice);
+        };
+        inProgress.put(job.id(), () -> cancelJob(job.id()));
+        if (order.usesStorage()) {
+            storageOrders.add(job.wholeId());
+        }
+        order.parts().forEach(part -> model.ordered(part, true));
+        Answer.deliver(
+                order.send(operator.jobs()),
+                fxThread,
+                result -> answered.accept(
+                        Optional.of(result), order.notice(result).orElseGet(() -> MoveNotices.of(order.subject(), result))),
+                why -> answered.accept(
+                        Optional.empty(),
+                        order.usesStorage()
+                                ? Notice.of(Notice.Tone.WARNING, order.failure(why))
+                                : MoveNotices.failure(job.shortName(), order.to(), why)));
     }
 
     /** Returns a job that can be ordered to move. Otherwise shows a notice with the reason. */
     public Optional<JobEntry> movableJob(String id) {
+        return movableJob(id, notices::show);
+    }
+
+    Optional<JobEntry> movableJob(String id, Consumer<Notice> onObstacle) {
         Optional<JobEntry> job = model.job(id);
         Optional<String> obstacle = job.isEmpty()
                 ? Optional.of("The job has ended; nothing was moved.")
                 : model.isMoving(job.get())
                         ? Optional.of(job.get().shortName() + " is already moving.")
                         : refusal(job.get().shortName(), job.get().job().user());
-        obstacle.ifPresent(text -> notices.show(Notice.of(Notice.Tone.NEUTRAL, text)));
+        obstacle.ifPresent(text -> onObstacle.accept(Notice.of(Notice.Tone.NEUTRAL, text)));
         return job.filter(_ -> obstacle.isEmpty());
     }
 
     private Optional<String> refusal(String name, String owner) {
         return model.access().refusalForProgramsOf(owner).map(cause -> "Moving " + name + " " + cause + ".");
-    }
-
-    private static Notice failure(String name, Destination to, String why) {
-        return Notice.of(Notice.Tone.WARNING, "The order to move " + name + " to " + to.word() + " failed: " + why);
     }
 
     private void moveBack(Map<ProcessKey, String> origins) {
@@ -325,9 +361,9 @@ public final class MoveSender {
                         if (result instanceof MoveResult.Moved moved) {
                             origins.put(program.key(), moved.cost().from());
                         }
-                        answered(program, notice(name, result));
+                        answered(program, MoveNotices.of(name, result));
                     },
-                    why -> answered(program, failure(name, to, why)));
+                    why -> answered(program, MoveNotices.failure(name, to, why)));
         }
 
         private void answered(ProcessSnapshot program, Notice result) {
@@ -356,30 +392,5 @@ public final class MoveSender {
                             ? all + " moved." + (worst.tone() == Notice.Tone.SUCCESS ? "" : " " + worst.text())
                             : origins.size() + " of " + all + " moved. " + worst.text());
         }
-    }
-
-    private static Notice notice(String name, MoveResult result) {
-        return switch (result) {
-            case MoveResult.Moved moved ->
-                Notice.of(
-                        moved.warnings().isEmpty() ? Notice.Tone.SUCCESS : Notice.Tone.WARNING,
-                        "%s moved from %s to %s: %s%s"
-                                .formatted(
-                                        name,
-                                        moved.cost().from(),
-                                        moved.cost().to(),
-                                        Formats.cost(moved.cost()),
-                                        moved.warnings().stream()
-                                                .map(warning -> "; warning: " + NodeWords.of(warning.text()))
-                                                .collect(Collectors.joining())));
-            case MoveResult.Refused refused ->
-                Notice.of(Notice.Tone.WARNING, name + " was not moved; " + Formats.result(refused));
-            case MoveResult.RolledBack back
-            when back.isCancelled() ->
-                Notice.of(Notice.Tone.NEUTRAL, "The move of " + name + " was cancelled. It continues where it was.");
-            case MoveResult.RolledBack back -> Notice.of(Notice.Tone.WARNING, name + " " + Formats.result(back));
-            case MoveResult.Ended ended -> Notice.of(Notice.Tone.WARNING, name + ": " + ended.describe());
-            case MoveResult.Lost lost -> Notice.of(Notice.Tone.DANGER, name + " " + lost.describe());
-        };
     }
 }

@@ -68,22 +68,27 @@ public final class PreflightText {
     /** Returns what a drop on a node would do, and whether the old node is still needed afterwards. */
     public static String effect(MapDrag drag, String node, long waitingJobs) {
         boolean hasQueue = waitingJobs > 0
-                && drag.job().filter(job -> !job.job().slurmId().isEmpty()).isPresent();
+                && drag.jobs().stream().anyMatch(job -> !job.job().slurmId().isEmpty());
         Preflight preflight = drag.preflight().orElseGet(Preflight.Checking::new);
         if (preflight instanceof Preflight.Resumable && hasQueue) {
             return "It may wait behind " + Formats.quantity(waitingJobs, "other job") + ".";
         }
-        if (preflight.refuses() && drag.job().isPresent() && !node.equals(MoveCost.STORAGE)) {
+        if (preflight.refuses() && drag.jobs().size() == 1 && !node.equals(MoveCost.STORAGE)) {
             return "Drop it to see what would work instead.";
         }
         if (!(preflight instanceof Preflight.Answered(Verdict verdict)) || !verdict.possible()) {
             return "";
         }
         if (node.equals(MoveCost.STORAGE)) {
-            return (drag.job().filter(JobEntry::hasParts).isPresent()
-                            ? "All parts of the job stop computing and free their nodes, until somebody resumes the job."
-                            : "The job stops computing and frees its node, until somebody resumes it.")
+            return (drag.jobs().size() > 1
+                            ? "Each job stops computing and frees its nodes, until somebody resumes it."
+                            : drag.job().filter(JobEntry::hasParts).isPresent()
+                                    ? "All parts of the job stop computing and free their nodes, until somebody resumes the job."
+                                    : "The job stops computing and frees its node, until somebody resumes it.")
                     + (hasQueue ? " " + queueAfterHibernation(waitingJobs) : "");
+        }
+        if (drag.jobs().size() > 1) {
+            return "The jobs migrate to " + node + " one after the other, as far as it has room.";
         }
         if (drag.job().isPresent()) {
             boolean usesStream =

@@ -36,6 +36,13 @@ class ChipSlotsTest {
     }
 
     @Test
+    void firstReportOfJobsLeavesNoGaps() {
+        update(Freedom.ANY, 0, 1, 2, 3);
+        update(Freedom.REARRANGE, 1, 1, 3);
+        assertEquals("1 3", shown());
+    }
+
+    @Test
     void aNewProgramFillsAGap() {
         update(Freedom.ANY, 0, 1, 2, 3);
         update(Freedom.ANY, 1, 1, 3, 4);

@@ -26,7 +26,13 @@ public final class AskedCommands implements NodeCommands {
 
     /** Returns the commands of a map, which also record the nodes that are shown. */
     public MapCommands forMap(Consumer<List<ProcessKey>> chooseNode) {
-        return new MapCommands(this, sites, node -> recorded.add("show " + node), chooseNode, new RecordedCommands());
+        return new MapCommands(
+                this,
+                sites,
+                node -> recorded.add("show " + node),
+                chooseNode,
+                jobs -> recorded.add("choose a home for " + jobs.size()),
+                new RecordedCommands());
     }
 
     @Override

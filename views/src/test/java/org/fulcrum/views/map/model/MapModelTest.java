@@ -80,7 +80,7 @@ class MapModelTest {
     void newSnapshotsUpdateTheDraggedProcess() {
         ProcessSnapshot before = Samples.process("n1", 7, "n1");
         model.apply(new SnapshotIndex(Samples.cluster(before)));
-        model.drag(new MapDrag(List.of(before), Optional.of("n2"), Optional.empty(), Optional.empty()));
+        model.drag(new MapDrag(List.of(before), Optional.of("n2"), Optional.empty(), List.of()));
         model.apply(new SnapshotIndex(Samples.cluster(Samples.process("n1", 7, "n3"))));
         assertEquals("n3", model.drag().orElseThrow().programs().getFirst().node());
         assertEquals(Optional.of("n2"), model.drag().orElseThrow().over());
