@@ -1,5 +1,6 @@
 package org.fulcrum.views.kit;
 
+import javafx.scene.input.KeyCode;
 import java.util.stream.Collectors;
 import javafx.scene.Node;
 import javafx.scene.control.Button;
@@ -21,6 +22,12 @@ public final class FullTextLayer extends ModalLayer {
         area.setEditable(false);
         area.setWrapText(true);
         area.setPrefRowCount(LINES);
+        // A text area keeps Escape from reaching the layer.
+        area.setOnKeyPressed(event -> {
+            if (event.getCode() == KeyCode.ESCAPE) {
+                close();
+            }
+        });
         Button close = Controls.button("full-texts-close", "Close", this::close);
         VBox pane = new VBox(
                 12, Controls.label("chooser-title", "Shortened texts"), area, Controls.row(Controls.space(), close));

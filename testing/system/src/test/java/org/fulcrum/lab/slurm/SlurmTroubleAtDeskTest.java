@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class SlurmTroubleAtDeskTest extends SlurmSite {
     private static final Path LOG = Path.of("target", "slurm-trouble-at-desk.log");
     private static final String WAIT = "touch ready; exec sleep 900";
+    private static final String STEP = "srun sh -c '" + WAIT + "'";
     private static final String PROTECTED = "--export=ALL,FULCRUM_PROTECT=1h -t 60 -J safe ";
 
     SlurmTroubleAtDeskTest() {
@@ -41,10 +42,9 @@ class SlurmTroubleAtDeskTest extends SlurmSite {
 
     @Test
     void blockedRebootAndClosedClusterShowTheirCauses() throws IOException {
-        String step = "srun sh -c '" + WAIT + "'";
-        try (BatchJob first = new BatchJob(lab, "-t 60", step);
+        try (BatchJob first = new BatchJob(lab, "-t 60", STEP);
                 BatchJob wide = new BatchJob(lab, "-t 60 -N 2 -w n2,n3", WAIT);
-                BatchJob last = new BatchJob(lab, "-t 60 -w n4", step)) {
+                BatchJob last = new BatchJob(lab, "-t 60 -w n4", STEP)) {
             run("fulcrum reboot n1,n2,n3,n4 --at-once 4");
             // This console starts after the order, as after a restart.
             try (ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
@@ -142,7 +142,7 @@ class SlurmTroubleAtDeskTest extends SlurmSite {
     @Test
     void deadNodeShowsWhichJobRestarts() throws IOException {
         try (BatchJob safe = new BatchJob(lab, PROTECTED + "-w n2", WAIT);
-                BatchJob plain = new BatchJob(lab, "--no-requeue -w n2", WAIT)) {
+                BatchJob plain = new BatchJob(lab, "--no-requeue -t 60 -w n2", STEP)) {
             String id = idOf(safe);
             awaitText(
                     "has a checkpoint",
@@ -150,8 +150,9 @@ class SlurmTroubleAtDeskTest extends SlurmSite {
             try (ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
                 console.see("#job-" + id);
                 console.see("#job-" + idOf(plain));
-                lab.off("n2");
                 run("fulcrum reboot n2");
+                console.see("#turn-n2:obstacle");
+                lab.off("n2");
                 awaitTexts(console, "#card-n2 .loss-outlook", "from its checkpoint of", "no known checkpoint");
                 console.read("#attention-silent-n2 .attention-text", "1 job restarts; 1 job is unreachable");
                 console.read("#figure-jobs:warning", "2 at risk");
