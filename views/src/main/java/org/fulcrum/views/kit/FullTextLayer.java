@@ -1,11 +1,11 @@
 package org.fulcrum.views.kit;
 
-import javafx.scene.input.KeyCode;
 import java.util.stream.Collectors;
 import javafx.scene.Node;
 import javafx.scene.control.Button;
 import javafx.scene.control.Labeled;
 import javafx.scene.control.TextArea;
+import javafx.scene.input.KeyCode;
 import javafx.scene.layout.VBox;
 
 /** Layer that shows all shortened texts of a window in full, for users of the keyboard and for copying. */

@@ -237,7 +237,8 @@ public final class MoveSender {
                 order.send(operator.jobs()),
                 fxThread,
                 result -> answered.accept(
-                        Optional.of(result), order.notice(result).orElseGet(() -> MoveNotices.of(order.subject(), result))),
+                        Optional.of(result),
+                        order.notice(result).orElseGet(() -> MoveNotices.of(order.subject(), result))),
                 why -> answered.accept(
                         Optional.empty(),
                         order.usesStorage()
