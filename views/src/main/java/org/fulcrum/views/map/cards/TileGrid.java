@@ -113,6 +113,9 @@ public final class TileGrid extends NodeGrid implements NodeControl {
     }
 
     private void redraw() {
+        if (gridWidth <= 0) {
+            return; // the map has no size before its first layout
+        }
         outdated = false;
         double total = Math.max(0, getPrefHeight());
         double height = Math.min(drawnBottom - drawnTop, total);
