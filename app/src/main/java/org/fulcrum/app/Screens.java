@@ -204,7 +204,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
 
     @Override
     public boolean isMoving(ProcessKey program) {
-        return map.isMoving(program);
+        return map.activeMoves().isMoving(program);
     }
 
     @Override

@@ -28,6 +28,9 @@ public final class PlainText {
 
     /** Returns at most {@code maxChars} characters of a text. A text that was cut ends with an ellipsis. */
     public static String shortened(String text, int maxChars) {
+        if (maxChars < 1) {
+            return "";
+        }
         return text.length() <= maxChars ? text : text.substring(0, maxChars - 1) + "…";
     }
 

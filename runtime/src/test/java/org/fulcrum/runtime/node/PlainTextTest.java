@@ -13,6 +13,8 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.PlainText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,5 +48,14 @@ class PlainTextTest {
         String line = new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8);
         assertEquals(PlainText.of(line.strip()) + "\n", line);
         assertTrue(line.contains("\\u001b[2J | <b>") && line.contains("IOException"), line);
+    }
+
+    @Test
+    void shortenedTextFitsAnyLimit() {
+        assertEquals(
+                List.of("", "", "…", "a…", "abc"),
+                IntStream.rangeClosed(-1, 3)
+                        .mapToObj(max -> PlainText.shortened("abc", max))
+                        .toList());
     }
 }

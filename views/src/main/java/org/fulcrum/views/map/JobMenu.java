@@ -93,7 +93,7 @@ final class JobMenu extends MapMenu<JobChip> {
                 "job-page", "Show its page", KeyCode.I, () -> commands.jobs().showJob(id)));
         items.addAll(orders(
                 model.access().refusalForProgramsOf(job.job().user()),
-                model.isMoving(job)
+                model.activeMoves().isMoving(job)
                         ? List.of(item("job-cancel", "Cancel the move", KeyCode.C, () -> moves.cancelJob(id)))
                         : job.isStored() ? ofStored(job) : group.size() > 1 ? ofGroup(group) : ofRunning(job)));
         return items;

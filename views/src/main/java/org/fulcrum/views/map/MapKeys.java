@@ -122,7 +122,7 @@ final class MapKeys {
         Optional<JobEntry> job = model.jobOf(keys.getFirst()).filter(_ -> keys.size() == 1);
         job.ifPresent(own -> items.add(MapMenu.item(
                 "chip-job", "Migrate its job…", KeyCode.J, () -> commands.jobs().chooseHome(own.id()))));
-        if (keys.stream().anyMatch(model::isMoving)) {
+        if (keys.stream().anyMatch(model.activeMoves()::isMoving)) {
             items.add(MapMenu.item("chip-cancel", "Cancel the move", KeyCode.C, () -> cancel(keys)));
         }
         menu.getItems().setAll(MapMenu.orders(refusal(keys), items));
@@ -147,7 +147,7 @@ final class MapKeys {
 
     private void cancel(List<ProcessKey> keys) {
         if (refusal(keys).isEmpty()) {
-            keys.stream().filter(model::isMoving).forEach(moves::cancel);
+            keys.stream().filter(model.activeMoves()::isMoving).forEach(moves::cancel);
         }
     }
 

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.kit.data.JobOutlook;
@@ -88,8 +87,7 @@ public final class LossNotices {
     }
 
     private static boolean hasRestartedJob(SnapshotIndex cluster, NodeLoss loss) {
-        return Stream.concat(OutageText.lost(loss).stream(), OutageText.unreachable(loss).stream())
-                .anyMatch(unit -> JobOutlook.runsAgain(cluster, unit));
+        return OutageText.units(loss).stream().anyMatch(unit -> JobOutlook.runsAgain(cluster, unit));
     }
 
     private void announce(Notice.Tone tone, List<NodeLoss> losses) {

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -86,8 +85,7 @@ record OutageRows(SnapshotIndex cluster, OverviewCommands commands, ZoneId zone)
     }
 
     private Attention.Row down(NodeLoss loss) {
-        List<OutageText.Unit> all = Stream.concat(OutageText.lost(loss).stream(), OutageText.unreachable(loss).stream())
-                .toList();
+        List<OutageText.Unit> all = OutageText.units(loss);
         long restarting = all.stream()
                 .filter(unit -> continues(loss, unit) && !JobOutlook.runsAgain(cluster, unit))
                 .count();

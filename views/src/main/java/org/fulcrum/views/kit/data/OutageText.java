@@ -47,6 +47,11 @@ public final class OutageText {
         return Stream.concat(jobs.values().stream(), others.stream()).toList();
     }
 
+    /** Returns the lost units of an outage, and then the unreachable ones. */
+    public static List<Unit> units(NodeLoss loss) {
+        return Stream.concat(lost(loss).stream(), unreachable(loss).stream()).toList();
+    }
+
     private static Unit unitOf(JobName job, String user) {
         String name = Formats.job(job.name(), job.command());
         return new Unit(job.id(), Formats.jobOf(name, user), "job " + name + "  " + PlainText.of(user));
@@ -97,9 +102,7 @@ public final class OutageText {
 
     /** Does the same, and counts the jobs that continue from their checkpoints separately. */
     public static String programs(NodeLoss loss, Predicate<Unit> continues) {
-        long restarts = Stream.concat(lost(loss).stream(), unreachable(loss).stream())
-                .filter(continues)
-                .count();
+        long restarts = units(loss).stream().filter(continues).count();
         String others = programs(
                 lost(loss).stream().filter(continues.negate()).toList(),
                 unreachable(loss).stream().filter(continues.negate()).toList());

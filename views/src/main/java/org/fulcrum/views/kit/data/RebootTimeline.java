@@ -20,7 +20,7 @@ import org.fulcrum.runtime.api.reboot.RebootStage;
  * The past and the expected turns of the nodes in a rolling reboot. Follows from the progress alone, so all consoles
  * show the same. Does not use JavaFX.
  *
- * @param spans by node; a node that is skipped, or that waits for a job without a time limit, has none
+ * @param spans by node; a node that is skipped or down, or that waits for a job without a time limit, has none
  * @param end empty if a node waits for a job without a known end
  * @param isMeasured whether a node is done, so that the expected times follow from this reboot
  */
@@ -59,6 +59,9 @@ public record RebootTimeline(Map<String, Span> spans, Optional<Instant> end, boo
         boolean hasEnd = true;
         List<Map.Entry<String, Instant>> waiting = new ArrayList<>();
         for (RebootProgress.Node node : reboot.stop().isEmpty() ? reboot.nodes() : List.<RebootProgress.Node>of()) {
+            if (cluster.isDown(node.name())) {
+                continue; // the leader gives such a node up, and does not wait for its jobs
+            }
             if (node.stage() == RebootStage.WAITING) {
                 waiting.add(Map.entry(node.name(), now));
             } else if (node.stage() == RebootStage.BLOCKED) {

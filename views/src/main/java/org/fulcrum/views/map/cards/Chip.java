@@ -73,7 +73,7 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
             String progress) {
         /** Returns the state of a job. */
         static State of(MapModel model, JobEntry job, boolean showsMemory) {
-            Optional<Activity> move = model.move(job).filter(_ -> !model.showsPast());
+            Optional<Activity> move = model.activeMoves().move(job).filter(_ -> !model.showsPast());
             String progress = job.job()
                     .waiting()
                     .map(wait ->
@@ -82,7 +82,7 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
                     .orElse(move.isEmpty() && job.isMoving() ? "moving" : ProcessText.progressText(move));
             return new State(
                     move,
-                    !model.showsPast() && model.isMoving(job),
+                    !model.showsPast() && model.activeMoves().isMoving(job),
                     model.access().refusalForProgramsOf(job.job().user()).isEmpty()
                             && (!job.isStored() || move.isPresent()),
                     showsMemory,
@@ -97,12 +97,12 @@ public abstract sealed class Chip extends StackPane permits ProcessChip, JobChip
         public static State of(MapModel model, ProcessSnapshot program, boolean showsMemory, String obstacle) {
             boolean live = !model.showsPast();
             return new State(
-                    live ? model.move(program.key()) : Optional.empty(),
-                    live && model.isMoving(program.key()),
+                    live ? model.activeMoves().move(program.key()) : Optional.empty(),
+                    live && model.activeMoves().isMoving(program.key()),
                     model.access().refusalForProgramsOf(program.user()).isEmpty(),
                     showsMemory,
                     obstacle,
-                    ProcessText.progressText(model.move(program.key())));
+                    ProcessText.progressText(model.activeMoves().move(program.key())));
         }
     }
 

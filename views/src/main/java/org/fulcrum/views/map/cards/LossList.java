@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javafx.css.PseudoClass;
 import javafx.geometry.Pos;
 import javafx.scene.Node;
@@ -51,17 +50,12 @@ final class LossList extends VBox {
 
     /** Returns the height of the list for a loss, in pixels. */
     static double heightFor(NodeLoss loss) {
-        int units = OutageText.lost(loss).size() + OutageText.unreachable(loss).size();
-        long jobs = units(loss).stream()
+        int units = OutageText.units(loss).size();
+        long jobs = OutageText.units(loss).stream()
                 .limit(MAX_LINES)
                 .filter(OutageText.Unit::isJob)
                 .count();
         return HEAD_HEIGHT + LINE_HEIGHT * (1 + Math.min(units, MAX_LINES + 1)) + OUTLOOK_HEIGHT * jobs;
-    }
-
-    private static List<OutageText.Unit> units(NodeLoss loss) {
-        return Stream.concat(OutageText.lost(loss).stream(), OutageText.unreachable(loss).stream())
-                .toList();
     }
 
     /** Returns the numbers of the shown loss. */
@@ -72,7 +66,7 @@ final class LossList extends VBox {
     void show(NodeLoss loss, SnapshotIndex cluster, boolean canDismiss) {
         dismiss.setVisible(canDismiss);
         Map<OutageText.Unit, JobOutlook> outlooks = new HashMap<>();
-        units(loss).stream()
+        OutageText.units(loss).stream()
                 .filter(OutageText.Unit::isJob)
                 .forEach(job -> outlooks.put(job, JobOutlook.of(cluster, loss, job, zone)));
         if (shown.equals(List.of(loss, outlooks))) {
@@ -90,7 +84,7 @@ final class LossList extends VBox {
         List<OutageText.Unit> lost = OutageText.lost(loss);
         lines.getChildren()
                 .setAll(Controls.lines(
-                        units(loss),
+                        OutageText.units(loss),
                         MAX_LINES,
                         unit -> line(unit, lost.contains(unit), Optional.ofNullable(outlooks.get(unit))),
                         more -> line("caption", "and " + more + " more")));

@@ -1,9 +1,12 @@
 package org.fulcrum.views.map.model;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -15,9 +18,11 @@ import org.fulcrum.runtime.api.Verdict;
  * Combines the preflight checks of several programs or jobs for one node.
  *
  * @param plural the word for several subjects
+ * @param atOnce how many subjects move at the same time
  * @param check begins the check of one subject
  */
-record GroupPreflight<T>(String plural, Function<T, String> nameOf, BiConsumer<T, Consumer<Preflight>> check) {
+record GroupPreflight<T>(
+        String plural, int atOnce, Function<T, String> nameOf, BiConsumer<T, Consumer<Preflight>> check) {
     /** Max number of programs that are checked in advance. Their home nodes check the others when they move. */
     static final int MAX_CHECKS = 32;
 
@@ -55,13 +60,13 @@ record GroupPreflight<T>(String plural, Function<T, String> nameOf, BiConsumer<T
         reasons.add(Reason.note("group", movable + " of " + answers.size() + " " + plural + " can move" + rest));
         long bytes = 0;
         double pauseMillis = 0;
-        double totalMillis = 0;
+        Queue<Double> endsMillis = new PriorityQueue<>(Collections.nCopies(atOnce, 0.0));
         for (Map.Entry<T, Preflight> entry : answers.entrySet()) {
             String name = nameOf.apply(entry.getKey());
             if (entry.getValue() instanceof Preflight.Answered(Verdict verdict)) {
                 if (verdict.possible()) {
                     bytes += verdict.estimatedBytes();
-                    totalMillis += verdict.estimatedTotalMillis();
+                    endsMillis.add(endsMillis.remove() + verdict.estimatedTotalMillis());
                     pauseMillis = Math.max(pauseMillis, verdict.estimatedPauseMillis());
                 } else {
                     reasons.add(Reason.blocker("stays", name + " stays: " + verdict.blockers()));
@@ -70,6 +75,7 @@ record GroupPreflight<T>(String plural, Function<T, String> nameOf, BiConsumer<T
                 reasons.add(Reason.note("unanswered", name + ": " + why));
             }
         }
-        return new Preflight.Answered(new Verdict(!allRefused, reasons, bytes, pauseMillis, totalMillis));
+        return new Preflight.Answered(
+                new Verdict(!allRefused, reasons, bytes, pauseMillis, Collections.max(endsMillis)));
     }
 }

@@ -136,6 +136,7 @@ public final class MapController {
         if (!refusesAsDown(node, listener)) {
             new GroupPreflight<ProcessSnapshot>(
                             "programs",
+                            MoveSender.MAX_CONCURRENT,
                             ProcessText::shortName,
                             (program, answer) -> preflight.request(program, node, answer))
                     .request(programs, program -> program.node().equals(node), listener);
@@ -144,7 +145,8 @@ public final class MapController {
 
     /** Does the same for a new home of one or more jobs. */
     public void checkJobs(List<JobEntry> jobs, String node, Consumer<Preflight> listener) {
-        new GroupPreflight<JobEntry>("jobs", JobEntry::shortName, (job, answer) -> requestPreflight(job, node, answer))
+        new GroupPreflight<JobEntry>(
+                        "jobs", 1, JobEntry::shortName, (job, answer) -> requestPreflight(job, node, answer))
                 .request(jobs, job -> job.home().equals(node), listener);
     }
 

@@ -1,14 +1,10 @@
 package org.fulcrum.views.map.model;
 
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.api.Access;
-import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
@@ -19,18 +15,13 @@ import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Model of the map: the shown snapshot grouped by node, the selected and the dragged programs, and the move orders that
- * have not been answered yet. Does not use JavaFX. Calls one listener after every change.
+ * Model of the map: the shown snapshot grouped by node, and the selected and the dragged programs. Does not use JavaFX.
+ * Calls one listener after every change.
  */
 public final class MapModel {
 
     private final NodeOrder order = new NodeOrder();
-    private final Set<ProcessKey> ordered = new HashSet<>();
-    private final Set<String> orderedJobs = new HashSet<>();
-    private final Map<String, Activity> jobMoves = new HashMap<>();
     private final Set<ProcessKey> selected = new LinkedHashSet<>();
-    private final Map<ProcessKey, Activity> activeMoves = new HashMap<>();
-    private final Set<ProcessKey> movedByPeople = new HashSet<>();
     private @Nullable SnapshotIndex live;
     private @Nullable SnapshotIndex past;
     private List<MapLane> lanes = List.of();
@@ -42,6 +33,7 @@ public final class MapModel {
     private boolean hasFirstReports;
     private String openJobId = "";
     private Runnable listener = () -> {};
+    private final ActiveMoves moves = new ActiveMoves(() -> listener.run());
     private final JobMarks jobMarks = new JobMarks(this::job, () -> listener.run());
     private final NodeSelection nodes = new NodeSelection(this::selectableNodes, () -> listener.run());
 
@@ -56,18 +48,7 @@ public final class MapModel {
                 && latest.jobs().reportCount() > live.jobs().reportCount()
                 && cards.size() <= Zoom.MAX_CARDS;
         live = latest;
-        activeMoves.clear();
-        jobMoves.clear();
-        movedByPeople.clear();
-        for (Activity move : latest.snapshot().activities()) {
-            if (move.result().isEmpty()) {
-                activeMoves.putIfAbsent(move.process(), move);
-                move.job().ifPresent(id -> jobMoves.putIfAbsent(id, move));
-            }
-            if (move.reason().isEmpty() || move.job().isPresent()) {
-                movedByPeople.add(move.process());
-            }
-        }
+        moves.apply(latest.snapshot().activities());
         selected.removeIf(key -> process(key).isEmpty());
         jobMarks.update();
         MapDrag before = drag;
@@ -104,7 +85,7 @@ public final class MapModel {
                     byTrouble && zoomFor(byName.size()) != Zoom.CARDS,
                     isHeld(),
                     cluster.snapshot().takenAt().toEpochMilli());
-            lanes = MapLane.of(cluster.sites(), arranged, showsPast() ? List.of() : activeMoves.values());
+            lanes = MapLane.of(cluster.sites(), arranged, showsPast() ? List.of() : moves.reported());
             cards = lanes.stream().flatMap(lane -> lane.cards().stream()).toList();
         });
         listener.run();
@@ -313,42 +294,9 @@ public final class MapModel {
         return drag != null && live != null && Admittance.refuses(live, drag, node);
     }
 
-    /** Returns the current move of a program; empty if the program is not moving. */
-    public Optional<Activity> move(ProcessKey key) {
-        return Optional.ofNullable(activeMoves.get(key));
-    }
-
-    /** Returns whether a program is moving or has been ordered to move. */
-    public boolean isMoving(ProcessKey key) {
-        return ordered.contains(key) || activeMoves.containsKey(key);
-    }
-
-    /** Returns the current move of a job, or of its first process. */
-    public Optional<Activity> move(JobEntry job) {
-        return Optional.ofNullable(jobMoves.get(job.id()))
-                .or(() -> move(job.total().key()).filter(_ -> !job.isStored()));
-    }
-
-    /** Returns whether a job or its first process is moving, or has been ordered to move. */
-    public boolean isMoving(JobEntry job) {
-        return orderedJobs.contains(job.id())
-                || job.isMoving()
-                || jobMoves.containsKey(job.id())
-                || !job.isStored() && isMoving(job.total().key());
-    }
-
-    boolean isOrdered(JobEntry job) {
-        return orderedJobs.contains(job.id());
-    }
-
-    /** Records that a job has been ordered to move, or that the order has been answered. */
-    void ordered(JobEntry job, boolean pending) {
-        if (pending) {
-            orderedJobs.add(job.id());
-        } else {
-            orderedJobs.remove(job.id());
-        }
-        ordered(job.isStored() ? List.of() : List.of(job.total().key()), pending);
+    /** Returns the moves that are ordered or in progress. */
+    public ActiveMoves activeMoves() {
+        return moves;
     }
 
     /** Returns why a node takes no programs of the local site now. */
@@ -366,19 +314,9 @@ public final class MapModel {
         return live != null && live.off(node).isPresent();
     }
 
-    boolean isOrdered(ProcessKey key) {
-        return ordered.contains(key);
-    }
-
     /** Returns whether a person has selected a program or has moved it recently. Such a program gets a chip first. */
     public boolean isOfInterest(ProcessKey key) {
-        return isInOpenJob(key) || selected.contains(key) || ordered.contains(key) || movedByPeople.contains(key);
-    }
-
-    /** Records that programs have been ordered to move, or that their orders have been answered. */
-    void ordered(List<ProcessKey> keys, boolean pending) {
-        keys.forEach(pending ? ordered::add : ordered::remove);
-        listener.run();
+        return isInOpenJob(key) || selected.contains(key) || moves.isMovedByPerson(key);
     }
 
     public boolean isSelected(ProcessKey key) {

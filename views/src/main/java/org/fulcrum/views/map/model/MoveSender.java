@@ -70,7 +70,7 @@ public final class MoveSender {
 
     /** Cancels the move of a process, or of the job that begins with this process. */
     public void cancel(ProcessKey key) {
-        boolean isOwn = model.isOrdered(key); // the answer to the order then brings the notice
+        boolean isOwn = model.activeMoves().isOrdered(key); // the answer to the order then brings the notice
         Answer.deliver(
                 operator.cancel(key),
                 fxThread,
@@ -87,13 +87,13 @@ public final class MoveSender {
     /** Cancels the move, the handover or the resume of a job. A hibernation or a resume is cancelled for all parts. */
     public void cancelJob(String id) {
         model.job(id).ifPresent(job -> {
-            boolean isOwn = model.isOrdered(job);
+            boolean isOwn = model.activeMoves().isOrdered(job);
             boolean isForAllParts = job.hasParts() && usesStorage(job);
             if (!isForAllParts
                     && !isOwn
                     && !job.isStored()
                     && !job.isMoving()
-                    && model.move(job).flatMap(Activity::job).isEmpty()) {
+                    && model.activeMoves().move(job).flatMap(Activity::job).isEmpty()) {
                 cancel(job.total().key());
                 return;
             }
@@ -116,14 +116,16 @@ public final class MoveSender {
         return storageOrders.contains(job.wholeId())
                 || job.reportedParts().stream()
                         .anyMatch(part -> part.isStored()
-                                || model.move(part)
+                                || model.activeMoves()
+                                        .move(part)
                                         .filter(move -> move.from().equals(MoveCost.STORAGE)
                                                 || move.to().equals(MoveCost.STORAGE))
                                         .isPresent());
     }
 
     private CompletableFuture<String> cancelPart(JobEntry part) {
-        return model.move(part)
+        return model.activeMoves()
+                .move(part)
                 .filter(running -> running.from().equals(MoveCost.STORAGE))
                 .map(resume -> operator.jobs().cancelResume(resume.to(), part.id()))
                 .orElseGet(() -> operator.jobs().cancel(part.job().key()));
@@ -137,7 +139,7 @@ public final class MoveSender {
     private void askAndMoveJob(String id, Destination to, boolean canUndo) {
         Runnable move = () -> moveJob(id, to, canUndo, false);
         model.job(id)
-                .filter(job -> !model.isMoving(job))
+                .filter(job -> !model.activeMoves().isMoving(job))
                 .flatMap(job -> new JobMoveChoice(job, to, false).question(model.waitingJobs(), move))
                 .ifPresentOrElse(notices::ask, move);
     }
@@ -225,14 +227,14 @@ public final class MoveSender {
             if (order.usesStorage()) {
                 storageOrders.remove(job.wholeId());
             }
-            order.parts().forEach(part -> model.ordered(part, false));
+            order.parts().forEach(part -> model.activeMoves().ordered(part, false));
             onAnswer.accept(result, notice);
         };
         inProgress.put(job.id(), () -> cancelJob(job.id()));
         if (order.usesStorage()) {
             storageOrders.add(job.wholeId());
         }
-        order.parts().forEach(part -> model.ordered(part, true));
+        order.parts().forEach(part -> model.activeMoves().ordered(part, true));
         Answer.deliver(
                 order.send(operator.jobs()),
                 fxThread,
@@ -255,7 +257,7 @@ public final class MoveSender {
         Optional<JobEntry> job = model.job(id);
         Optional<String> obstacle = job.isEmpty()
                 ? Optional.of("The job has ended; nothing was moved.")
-                : model.isMoving(job.get())
+                : model.activeMoves().isMoving(job.get())
                         ? Optional.of(job.get().shortName() + " is already moving.")
                         : refusal(job.get().shortName(), job.get().job().user());
         obstacle.ifPresent(text -> onObstacle.accept(Notice.of(Notice.Tone.NEUTRAL, text)));
@@ -302,7 +304,7 @@ public final class MoveSender {
         if (refusal.isPresent()) {
             return refusal.map(text -> Notice.of(Notice.Tone.NEUTRAL, text));
         }
-        String why = model.isMoving(key)
+        String why = model.activeMoves().isMoving(key)
                 ? "is already moving"
                 : switch (to) {
                     case Destination.Home home
@@ -333,7 +335,8 @@ public final class MoveSender {
         }
 
         void start() {
-            model.ordered(programs.stream().map(ProcessSnapshot::key).toList(), true);
+            model.activeMoves()
+                    .ordered(programs.stream().map(ProcessSnapshot::key).toList(), true);
             inProgress.put(this, this::cancelRest);
             for (int i = 0; i < MAX_CONCURRENT; i++) {
                 sendNext();
@@ -368,7 +371,7 @@ public final class MoveSender {
         }
 
         private void answered(ProcessSnapshot program, Notice result) {
-            model.ordered(List.of(program.key()), false);
+            model.activeMoves().ordered(List.of(program.key()), false);
             unanswered.remove(program.key());
             results.add(result);
             if (results.size() < programs.size()) {

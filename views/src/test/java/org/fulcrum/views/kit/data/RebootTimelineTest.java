@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.SlurmSamples;
 import org.junit.jupiter.api.Test;
@@ -39,5 +40,14 @@ class RebootTimelineTest {
     @Test
     void endIsUnknownWhileANodeWaitsForAJobWithoutAKnownEnd() {
         assertEquals(Optional.empty(), minutesLeft(new SlurmSamples().reboot(1, DONE, BLOCKED)));
+    }
+
+    @Test
+    void silentNodeGetsNoTurnAndItsJobsDoNotDelayTheEnd() {
+        SlurmSamples sample = new SlurmSamples()
+                .job(1, Optional.of(ObstacleKind.RUNNING_SRUN), "n2")
+                .reboot(1, EMPTYING, BLOCKED, WAITING);
+        assertEquals(Optional.of(65L), minutesLeft(sample));
+        assertEquals(Optional.of(10L), minutesLeft(sample.silentNodeWithOneProtectedJob()));
     }
 }

@@ -101,4 +101,15 @@ class GroupMoveTest {
         controller.apply(new SnapshotIndex(Samples.cluster(programs.toArray(ProcessSnapshot[]::new))));
         return programs.stream().map(ProcessSnapshot::key).toList();
     }
+
+    @Test
+    void timeOfAGroupCountsTheProgramsThatMoveTogetherOnce() {
+        controller.startDrag(showPrograms(MoveSender.MAX_CONCURRENT + 1, "n1"));
+        controller.hover("n2");
+        operator.preflightRequests.forEach(
+                request -> request.answer().complete(new Verdict(true, List.of(), 100, 5, 1_000)));
+        Preflight.Answered answer = assertInstanceOf(
+                Preflight.Answered.class, model.drag().orElseThrow().preflight().orElseThrow());
+        assertEquals(2_000, answer.verdict().estimatedTotalMillis());
+    }
 }

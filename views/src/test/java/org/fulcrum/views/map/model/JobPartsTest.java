@@ -97,13 +97,13 @@ class JobPartsTest {
         showRunning("");
 
         controller.moves().moveJob("j-1p1", JobCommands.STORAGE);
-        assertTrue(model.isMoving(model.job("j-1").orElseThrow()));
+        assertTrue(model.activeMoves().isMoving(model.job("j-1").orElseThrow()));
         jobs.answer(
                 "hibernate all of j-1", new MoveResult.Refused(List.of(Reason.blocker("job-socket", "has a socket"))));
 
         assertEquals(1, jobs.requests.size());
         assertTrue(notices.getLast().text().startsWith("job pool (ada) was not moved"));
-        assertFalse(model.isMoving(model.job("j-1").orElseThrow()));
+        assertFalse(model.activeMoves().isMoving(model.job("j-1").orElseThrow()));
     }
 
     @Test

@@ -106,9 +106,9 @@ class MapControllerTest {
         assertEquals(
                 new Destination.Node("n2"), operator.moveRequests.getFirst().to());
         assertTrue(model.drag().isEmpty());
-        assertTrue(model.isMoving(KEY));
+        assertTrue(model.activeMoves().isMoving(KEY));
         operator.moveRequests.getFirst().answer().complete(Samples.moved("n1", "n2"));
-        assertFalse(model.isMoving(KEY));
+        assertFalse(model.activeMoves().isMoving(KEY));
         assertEquals(Notice.Tone.SUCCESS, notices.getFirst().tone());
     }
 
@@ -173,7 +173,7 @@ class MapControllerTest {
         controller.moves().move(List.of(KEY), new Destination.Node("n2"));
         operator.moveRequests.getFirst().answer().completeExceptionally(new OperatorException("gone", "n1 has left"));
         assertTrue(notices.getFirst().text().contains("to n2 failed: n1 has left"));
-        assertFalse(model.isMoving(KEY));
+        assertFalse(model.activeMoves().isMoving(KEY));
     }
 
     private Notice.Tone toneOf(MoveResult result) {

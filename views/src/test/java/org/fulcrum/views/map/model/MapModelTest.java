@@ -89,15 +89,15 @@ class MapModelTest {
     @Test
     void aProcessCountsAsMovingFromOrderToEndOfMove() {
         model.apply(new SnapshotIndex(Samples.cluster(Samples.process("n1", 7, "n1"))));
-        assertFalse(model.isMoving(KEY));
-        model.ordered(List.of(KEY), true);
-        assertTrue(model.isMoving(KEY));
-        model.ordered(List.of(KEY), false);
+        assertFalse(model.activeMoves().isMoving(KEY));
+        model.activeMoves().ordered(List.of(KEY), true);
+        assertTrue(model.activeMoves().isMoving(KEY));
+        model.activeMoves().ordered(List.of(KEY), false);
         model.apply(new SnapshotIndex(new ClusterBuilder()
                 .processes(Samples.process("n1", 7, "n1"))
                 .activities(Samples.streaming(KEY, "n1", "n2", 1, 4))
                 .build()));
-        assertTrue(model.isMoving(KEY));
+        assertTrue(model.activeMoves().isMoving(KEY));
     }
 
     private static List<String> keys(List<ProcessSnapshot> processes) {
