@@ -126,8 +126,10 @@ public final class Devices implements AutoCloseable {
 
     /** Creates a device of VXLAN. Its UDP socket stays in this namespace, at {@code host} and {@code port}. */
     public void createTunnel(Device device, int vni, InetAddress host, int port) {
+        // Older kernels, such as 6.1, refuse a name that exists in this namespace, even for a device in another one.
+        String firstName = "fulcrum" + vni;
         create(
-                device,
+                new Device(device.namespace, firstName, device.mac, device.mtu),
                 "vxlan",
                 data -> data.put(VXLAN_ID, vni)
                         .put(VXLAN_LOCAL, host.getAddress())
@@ -143,6 +145,11 @@ public final class Devices implements AutoCloseable {
                                         .putShort(FIRST_SOURCE_PORT)
                                         .putShort(LAST_SOURCE_PORT)
                                         .array()));
+        try (Devices owner = new Devices(device.namespace)) {
+            owner.require(
+                    "naming the device " + device.name,
+                    request(NEW_LINK, 0, link(owner.index(firstName), 0)).put(LINK_NAME, device.name));
+        }
     }
 
     /** Creates two devices that are connected with each other. */
