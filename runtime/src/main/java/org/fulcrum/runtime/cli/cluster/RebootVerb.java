@@ -123,7 +123,9 @@ public final class RebootVerb extends Verb {
             RebootOrder order = order(local);
             request.addProperty("order", JobJson.GSON.toJson(order));
             if (plan) {
-                return printPlan(order, require(local, request).getAsJsonArray("reboot"));
+                JsonArray problems = require(local, request).getAsJsonArray("reboot");
+                local.close(); // the plan of each node has its own connection
+                return printPlan(order, problems);
             }
         }
         JsonObject answer = require(local, request);

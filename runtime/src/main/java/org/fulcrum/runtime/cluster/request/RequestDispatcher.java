@@ -118,6 +118,15 @@ final class RequestDispatcher {
         };
     }
 
+    /**
+     * Returns whether the work grows with the number of processes, so that the timeout for a first answer cannot hold.
+     */
+    private static boolean isSlow(ControlMessage.Question question) {
+        return question instanceof ControlMessage.PlanQuestion
+                || question instanceof ControlMessage.JobControlQuestion q
+                        && q.request().isSlow();
+    }
+
     private void answer(Identity peer, String address, Request request, Consumer<ControlMessage.Answer> reply) {
         String self = credentials.self().name();
         long id = request.question().id();
@@ -132,8 +141,7 @@ final class RequestDispatcher {
                                 ? new ControlMessage.MoveEnded(id, result)
                                 : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
             } else {
-                if (request.question() instanceof ControlMessage.JobControlQuestion q
-                        && q.request().isSlow()) {
+                if (isSlow(request.question())) {
                     reply.accept(new ControlMessage.MoveAccepted(id));
                 }
                 reply.accept(carryOutAndRecord(peer, address, request));

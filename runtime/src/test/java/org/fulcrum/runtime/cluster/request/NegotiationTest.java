@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.codec.Samples;
@@ -59,6 +60,7 @@ class NegotiationTest {
                     case "verify" -> arguments[1];
                     case "reserve" ->
                         new Reservation.Reply(List.of(), "10.0.0.2", 7801, "token " + reservations.incrementAndGet());
+                    case "planDrain" -> new DrainPlan("n2", List.of(), List.of(), 0, 0);
                     default -> true;
                 }));
     }
@@ -117,5 +119,13 @@ class NegotiationTest {
                 ask(Optional.of(new ProtocolOffer(LATER, features, features))),
                 TARGET + " and n1 runs release " + LATER.describe()
                         + ", but n1 lacks mailboxes; install the same release on both nodes");
+    }
+
+    @Test
+    void planOfADrainIsAcknowledgedBeforeItsWorkBegins() {
+        CompletableFuture<ControlMessage.Answer> first = new CompletableFuture<>();
+        Request request = new Request(Caller.runtimeOf("n1"), new ControlMessage.PlanQuestion(1));
+        target.dispatch(Identity.node("a", "n1"), "", request, first::complete);
+        assertInstanceOf(ControlMessage.MoveAccepted.class, first.join());
     }
 }
