@@ -212,7 +212,9 @@ final class FileSources {
         if (scratchPath.isPresent()) {
             return new JobFile.Local(scratchPath.get());
         }
-        if (file.status().type() == S_IFDIR && hasPath && agent.call(Nr.ACCESS, file.path(), W_OK) != 0) {
+        if (file.status().type() == S_IFDIR
+                && hasPath
+                && (file.path().equals("/") || agent.call(Nr.ACCESS, file.path(), W_OK) != 0)) {
             return new JobFile.Local(file.path()); // a directory of the system
         }
         requireCopyable(file);
