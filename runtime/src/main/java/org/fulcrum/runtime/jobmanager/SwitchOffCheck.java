@@ -63,7 +63,7 @@ record SwitchOffCheck(
 
     /** Returns the needs that remain if {@code --nohup} also frees all jobs from their callers. */
     List<NodeNeed> processesWithoutJob() {
-        List<NodeNeed> needs = new ArrayList<>(slurm.others(registry.running()));
+        List<NodeNeed> needs = new ArrayList<>(slurm.others(registry.running(), this::hasLeft));
         List<ProcessStatus> managed = engine.homeProcesses();
         Set<Integer> members = allMembers();
         for (ProcessStatus process : managed) {
@@ -79,6 +79,12 @@ record SwitchOffCheck(
             }
         }
         return needs;
+    }
+
+    private boolean hasLeft(String slurmId) {
+        return registry.entries().stream()
+                .anyMatch(entry -> entry.stage() == JobEntry.Stage.LEFT
+                        && entry.job().slurmId().equals(slurmId));
     }
 
     /** Returns one need per guest. */

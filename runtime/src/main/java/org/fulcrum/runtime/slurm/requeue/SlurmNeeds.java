@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.job.NodeNeed;
@@ -42,8 +43,12 @@ public final class SlurmNeeds {
                         .orElse(NodeNeed.moving(status.id())));
     }
 
-    /** Returns what Slurm still has on this node, besides the given jobs of Fulcrum. */
-    public List<NodeNeed> others(List<Job> known) {
+    /**
+     * Returns what Slurm still has on this node, besides the given jobs of Fulcrum.
+     *
+     * @param hasLeft tests Slurm's id of a job; the allocation of a stored part lasts until all parts are stored
+     */
+    public List<NodeNeed> others(List<Job> known, Predicate<String> hasLeft) {
         if (!watch.isPresent()) {
             return SlurmController.hasLocalStep()
                     ? List.of(new NodeNeed(
@@ -66,7 +71,9 @@ public final class SlurmNeeds {
                 .forEach(job -> needs.add(new NodeNeed(
                         NodeNeed.Kind.JOB,
                         Job.SLURM_PREFIX + job.id(),
-                        "runs without Fulcrum on this node; wait for its end, or cancel it")));
+                        hasLeft.test(job.id())
+                                ? "has left this node, but its allocation has not ended yet"
+                                : "runs without Fulcrum on this node; wait for its end, or cancel it")));
         if (!needs.isEmpty() || !ids.stream().allMatch(String::isEmpty)) {
             return needs;
         }
