@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
@@ -16,6 +17,7 @@ import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.remotestart.CallerRights;
 import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 
 /**
@@ -39,16 +41,34 @@ public final class NetworkStarts {
     }
 
     /** Returns whether a job asks for a job network, or gets one from its partition. */
-    static boolean isWanted(SlurmAllocation proxy, SlurmRules rules) {
+    static boolean isWanted(SlurmAllocation proxy, SlurmRules rules, Supplier<String> script) {
         String choice = proxy.variable(VARIABLE);
         return choice.equals("on")
-                || !choice.equals("off") && rules.movablePartitions().contains(proxy.variable("SLURM_JOB_PARTITION"));
+                || !choice.equals("off")
+                        && rules.movablePartitions().contains(proxy.variable("SLURM_JOB_PARTITION"))
+                        && !prefersProtection(proxy, script);
+    }
+
+    /** A job network would prevent the protection, and a job with one node and no srun migrates without one. */
+    private static boolean prefersProtection(SlurmAllocation proxy, Supplier<String> script) {
+        return !proxy.variable(SlurmProtection.VARIABLE).isEmpty()
+                && proxy.variable("SLURM_JOB_NUM_NODES").equals("1")
+                && !HandoverWarnings.containsSrun(script.get());
     }
 
     /** Returns a warning if the variable of a job has an unknown value. */
     static Optional<String> warning(SlurmAllocation proxy) {
         return Optional.of(VARIABLE + " is ignored, because it must be on or off")
                 .filter(_ -> !proxy.variable(VARIABLE).matches("|on|off"));
+    }
+
+    /** Returns the batch script of a proxy; empty if Slurm does not say where it is. */
+    String scriptOf(SlurmAllocation proxy) {
+        try {
+            return context.script(context.cluster().settings().get(SlurmProtection.SETTINGS_AGE), proxy.slurmId());
+        } catch (IOException noAnswer) {
+            return "";
+        }
     }
 
     /** Stores the job that a proxy will start, and returns its id. */

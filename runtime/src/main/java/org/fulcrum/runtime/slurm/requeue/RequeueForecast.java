@@ -104,7 +104,7 @@ public record RequeueForecast(
     /** Returns whether the job would get a job network from its variable or from its partition. */
     public boolean wantsNetwork(SlurmRules rules) {
         return task.map(SlurmAllocation::of)
-                .filter(found -> NetworkStarts.isWanted(found, rules))
+                .filter(found -> NetworkStarts.isWanted(found, rules, () -> settings.batchScript(self, job.slurmId())))
                 .isPresent();
     }
 

@@ -292,7 +292,7 @@ public final class SlurmJobs {
         context.local().recordSteps(pid);
         Optional<SlurmAllocation> asking = Optional.of(proxy)
                 .filter(_ -> NetworkStarts.isWanted(
-                        proxy, context.slurmPorts().rules().get()));
+                        proxy, context.slurmPorts().rules().get(), () -> networks.scriptOf(proxy)));
         return new Start(
                 Optional.empty(),
                 false,

@@ -27,7 +27,7 @@ public final class SlurmProtection {
     static final String VARIABLE = "FULCRUM_PROTECT";
 
     private static final Logger LOG = LoggerFactory.getLogger(SlurmProtection.class);
-    private static final Duration SETTINGS_AGE = Duration.ofSeconds(10);
+    static final Duration SETTINGS_AGE = Duration.ofSeconds(10);
     static final String SRUN = "srun, whose tasks run outside the job";
 
     private final SlurmContext context;

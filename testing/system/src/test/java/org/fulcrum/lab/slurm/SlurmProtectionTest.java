@@ -312,4 +312,17 @@ class SlurmProtectionTest extends SlurmSite {
                 attempt(
                         "scancel $(FULCRUM_PROTECT=1h FULCRUM_PROXY=off sbatch --parsable --hold -o /dev/null --wrap true)"));
     }
+
+    @Test
+    void movablePartitionGivesANetworkOnlyToAJobThatCannotBeProtected() throws IOException {
+        try (Closeable _ = configureNode("n1", "slurm.movable=all")) {
+            try (BatchJob job = start("")) {
+                awaitProtected(job, 0);
+                assertRanOnce(job);
+            }
+            try (BatchJob job = new BatchJob(lab, PROTECT, "srun touch ready; until [ -e go ]; do sleep 0.05; done")) {
+                assertContains("it has a job network", job.text("err"));
+            }
+        }
+    }
 }
