@@ -5,7 +5,7 @@
 #
 #   slurm-site.sh PACKAGE.deb
 #
-# The processors are emulated, so this takes about 30 minutes. With KEEP=1, the machines run until Ctrl-C.
+# The processors are emulated, so this takes about an hour. With KEEP=1, the machines run until Ctrl-C.
 set -euo pipefail
 
 here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")

@@ -17,7 +17,7 @@ readonly here
 readonly boot=${here%/*}/target/vm # kernel and initrd
 readonly memory_mib=1536
 readonly packages=(qemu-system-x86 busybox-static cpio kmod e2fsprogs)
-readonly modules=(virtio_pci virtio_net virtio_blk virtiofs nfsv4 nfsd veth bridge vxlan nf_tables tun)
+readonly modules=(virtio_pci virtio_net virtio_blk virtiofs nfsv4 nfsd veth bridge vxlan nf_tables tun unix_diag)
 readonly socket_seconds=30
 # The machine reads the time stamp counter of this processor. On a busy host it would measure a wrong frequency.
 tsc_khz=$(awk '/^bogomips/ { printf "%d", $3 * 500; exit }' /proc/cpuinfo)

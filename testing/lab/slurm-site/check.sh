@@ -66,6 +66,7 @@ migrate_and_hibernate() {
 reboot_under_mpi() {
   job=$(submit -N 2 -t 90 --mem 300 -o ring.out -e ring.err --wrap 'mpirun ./ring')
   await 'grep begins ring.out'
+  if grep 'without a job network' ring.err; then exit 1; fi
   sbatch -Q -J queue -a 1-9 -t 8:00:00 -o /dev/null --wrap 'exec sleep 8h'
   await '[ "$(squeue -h -n queue -t R | wc -l)" = 2 ]'
   shown fulcrum reboot n2 --hibernate --plan
