@@ -96,7 +96,8 @@ final class BodyCapture {
             throws IOException {
         precopy.close();
         PrecopyStatus last = PrecopyStatus.NONE;
-        if (!Precopy.candidates(List.of(body.localPid()), timing).isEmpty()) {
+        FrameStream connection = pages.get();
+        if (connection != null && Precopy.needsRounds(body.localPid(), connection, timing)) {
             try {
                 last = precopy.run(Map.of(0, body), List.of(), target, timing, status -> {
                     command.answer(Frames.PRECOPY_STATUS, status.encode());

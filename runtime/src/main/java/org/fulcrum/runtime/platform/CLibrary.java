@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * @param mappings private mappings of the library and of its dynamic loader, ascending
  */
 public record CLibrary(List<Vma> mappings) {
-    private static final Pattern FILE =
-            Pattern.compile(".*/(libc\\.so|libc-[0-9]|libc\\.musl|ld-linux|ld-musl|ld-[0-9])[^/]*");
+    private static final Pattern NAME_START =
+            Pattern.compile("libc\\.so|libc-[0-9]|libc\\.musl|ld-linux|ld-musl|ld-[0-9]");
 
     /** Min size of a gap that lies above all libraries and not between two of them, in bytes. */
     private static final long LARGE_GAP_BYTES = 32 << 20;
@@ -34,8 +34,11 @@ public record CLibrary(List<Vma> mappings) {
     public static CLibrary of(List<Vma> all, long programCode) {
         List<Vma> files =
                 all.stream().filter(v -> v.fileBacked() && !v.shared()).toList();
-        List<Vma> dynamic =
-                files.stream().filter(v -> FILE.matcher(v.filePath()).matches()).toList();
+        List<Vma> dynamic = files.stream()
+                .filter(v -> NAME_START
+                        .matcher(v.path().substring(v.path().lastIndexOf('/') + 1))
+                        .lookingAt())
+                .toList();
         if (!dynamic.isEmpty()) {
             return new CLibrary(dynamic);
         }

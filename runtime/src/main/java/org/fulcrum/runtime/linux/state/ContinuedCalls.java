@@ -40,7 +40,7 @@ final class ContinuedCalls {
     private final Map<Integer, Supplier<Optional<Registers>>> continuations = new HashMap<>();
 
     private boolean needsRuntime;
-    private @Nullable List<Vma> cLibrary;
+    private @Nullable List<Vma> mappings;
 
     ContinuedCalls(
             TracedProcess process,
@@ -180,11 +180,11 @@ final class ContinuedCalls {
     }
 
     private boolean isInCLibrary(long address) {
-        if (cLibrary == null) {
-            cLibrary = process.mappings().stream()
-                    .filter(v -> C_LIBRARY.matcher(v.path()).find())
-                    .toList();
+        if (mappings == null) {
+            mappings = process.mappings();
         }
-        return cLibrary.stream().anyMatch(v -> v.overlaps(address, address + 1));
+        return mappings.stream()
+                .anyMatch(v -> v.overlaps(address, address + 1)
+                        && C_LIBRARY.matcher(v.path()).find());
     }
 }

@@ -26,6 +26,7 @@ import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import org.fulcrum.runtime.platform.KernelFeature;
+import org.fulcrum.runtime.precopy.Precopy;
 import org.fulcrum.runtime.precopy.WriteSampler;
 
 /** Checks whether a process can move, estimates the pause, and reserves a place on the target node. Thread-safe. */
@@ -94,8 +95,13 @@ public final class Examination {
                     "frozen-copy",
                     process.node() + " cannot copy this memory while the program runs; check `fulcrum doctor` there"));
         }
+        boolean staysInSite = node.map(name -> name.equals(nodeName) || peers.isInLocalSite(name))
+                .orElse(true);
+        MemoryUse copied = staysInSite && Precopy.fitsIntoPause(use.bytes(), timing)
+                ? MemoryUse.frozen(use.bytes(), use.threads())
+                : use;
         return estimate.verdict(
-                MoveEstimate.Subject.PROCESS, reasons, use.plus(MemoryUse.frozen(fileBytes, 0)), 1, node, timing);
+                MoveEstimate.Subject.PROCESS, reasons, copied.plus(MemoryUse.frozen(fileBytes, 0)), 1, node, timing);
     }
 
     private Verdict examine(ManagedProcess process, Optional<String> node) throws OperatorException {

@@ -70,7 +70,7 @@ final class HomeSource implements MoveSource, StoppedProcess {
 
     @Override
     public void copyWhileRunning(PagesAddress target) throws MoveFailed {
-        if (Precopy.candidates(List.of(process.pid()), progress.timing()).isEmpty()) {
+        if (!Precopy.needsRounds(process.pid(), Objects.requireNonNull(pagesStream), progress.timing())) {
             return;
         }
         try {

@@ -354,7 +354,7 @@ class LiveMoveTest {
     void longWriteReturnsItsWholeLength() throws IOException {
         Files.writeString(home.file("/tmp/writes.py"), """
         import mmap, os, select
-        data = b"x" * (16 << 20)
+        data = b"x" * (32 << 20)
         zeros = mmap.mmap(-1, 1 << 30, mmap.MAP_PRIVATE, mmap.PROT_READ)
         null = os.open("/dev/null", os.O_WRONLY)
         lengths = {os.write(null, zeros)}
@@ -362,7 +362,7 @@ class LiveMoveTest {
             lengths.add(os.write(null, zeros))
         print(lengths)
         """);
-        try (Program program = new Program("/usr/bin/python3 /tmp/writes.py", 16)) {
+        try (Program program = new Program("/usr/bin/python3 /tmp/writes.py", 32)) {
             for (int move = 0; move < 60; move++) {
                 JsonObject answer = home.migrate(program.pid, move % 2 == 0 ? "n2" : "n3", Duration.ofMillis(20));
                 assertTrue(answer.get("ok").getAsBoolean(), answer::toString);
@@ -418,5 +418,17 @@ class LiveMoveTest {
     private int threadsOfBodyOn(String node) {
         String script = "ls /proc/$(grep -l '^30000000000-' /proc/[0-9]*/maps | cut -d/ -f3)/task | wc -l";
         return Integer.parseInt(lab.exec(node, "sh", "-c", script).text().strip());
+    }
+
+    @Test
+    void smallProgramHasRoundsOnlyIfItsPauseNeedsThem() throws IOException {
+        try (Program program = new Program("writer 16 1", 16)) {
+            for (String node : List.of("n2", "home")) {
+                lab.fulcrum("n1", "migrate", Integer.toString(program.pid), node)
+                        .requireSuccess();
+                assertEquals(0, program.activity().get("round").getAsInt());
+            }
+            program.moveTo("n2", "--pause", "100ms");
+        }
     }
 }
