@@ -317,7 +317,7 @@ class SlurmProtectionTest extends SlurmSite {
     void movablePartitionGivesANetworkOnlyToAJobThatCannotBeProtected() throws IOException {
         try (Closeable _ = configureNode("n1", "slurm.movable=all")) {
             try (BatchJob job = start("")) {
-                awaitProtected(job, 0);
+                awaitText("its last checkpoint is", "fulcrum jobs " + job.name());
                 assertRanOnce(job);
             }
             try (BatchJob job = new BatchJob(lab, PROTECT, "srun touch ready; until [ -e go ]; do sleep 0.05; done")) {
