@@ -15,17 +15,18 @@ import java.util.stream.Collectors;
 final class Results {
     static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
 
-    private static final String ROW = "| %s | %s | %s | %s | %s | %s | %s |%n";
+    private static final String ROW = "| %s | %s | %s | %s | %s | %s | %s | %s |%n";
 
     private Results() {}
 
     /** Returns the measurements as a Markdown table. */
     static String table(List<Measurement> measurements, RunConditions conditions) {
-        return ROW.formatted("measured", "median", "baseline", "ratio", "quartiles", "wanted", "")
-                + "|---|---:|---:|---:|---:|---:|---|\n"
+        return ROW.formatted("measured", "median", "baseline", "ratio", "95 % interval", "samples", "wanted", "")
+                + "|---|---:|---:|---:|---:|---:|---:|---|\n"
                 + measurements.stream().map(Results::row).collect(Collectors.joining())
-                + "\nAll values are medians. The quartiles belong to the ratio, or to the value if there is no"
-                + " baseline. Value and baseline are measured in the same run.\n"
+                + "\nAll values are medians. A ratio is the median of paired samples from one run, so it can differ"
+                + " from the quotient of two medians. The confidence interval belongs to the ratio, or else to the"
+                + " value, and needs six samples.\n"
                 + conditions.describe() + "\n";
     }
 
@@ -35,8 +36,11 @@ final class Results {
                 number(m.value()) + " " + m.unit(),
                 m.hasBaseline() ? number(m.baseline()) + " " + m.unit() + ", " + m.baselineName() : "",
                 m.hasBaseline() ? number(m.goalSamples().median()) : "",
-                number(m.goalSamples().lowerQuartile()) + " – "
-                        + number(m.goalSamples().upperQuartile()),
+                m.goalSamples()
+                        .confidenceInterval()
+                        .map(range -> number(range.low()) + " – " + number(range.high()))
+                        .orElse(""),
+                m.goalSamples().values().length,
                 m.goal(),
                 m.goal().isNone() ? "" : m.isGoalMet() ? "met" : "NOT met");
     }
@@ -76,6 +80,7 @@ final class Results {
         row.addProperty("lowQuartile", m.goalSamples().lowerQuartile());
         row.addProperty("highQuartile", m.goalSamples().upperQuartile());
         row.addProperty("samples", m.goalSamples().values().length);
+        m.goalSamples().confidenceInterval().ifPresent(range -> row.add("interval", GSON.toJsonTree(range)));
         row.addProperty("wanted", m.goal().toString());
         row.addProperty("met", m.isGoalMet());
         return row;

@@ -1,9 +1,12 @@
 package org.fulcrum.bench;
 
 import java.util.Arrays;
+import java.util.Optional;
 
 /** Measured values of one quantity, sorted. */
 record Samples(double... values) {
+    private static final double TAIL_PROBABILITY = 0.025;
+
     Samples {
         if (values.length == 0) {
             throw new IllegalArgumentException("no samples");
@@ -15,6 +18,21 @@ record Samples(double... values) {
     /** Returns the median. */
     double median() {
         return quantile(0.5);
+    }
+
+    /** A range of values, with both of its ends. */
+    record Interval(double low, double high) {}
+
+    /** Returns the 95 % confidence interval of the median, by the sign test. Empty for fewer than six samples. */
+    Optional<Interval> confidenceInterval() {
+        int count = values.length;
+        int rank = 0;
+        double logProbability = -count * Math.log(2); // that exactly `rank` samples lie below the true median
+        for (double tail = Math.exp(logProbability); tail <= TAIL_PROBABILITY; tail += Math.exp(logProbability)) {
+            logProbability += Math.log((count - rank) / (rank + 1.0));
+            rank++;
+        }
+        return rank == 0 ? Optional.empty() : Optional.of(new Interval(values[rank - 1], values[count - rank]));
     }
 
     /** Returns the lower quartile. */
