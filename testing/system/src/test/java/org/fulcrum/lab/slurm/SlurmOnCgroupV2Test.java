@@ -41,7 +41,7 @@ class SlurmOnCgroupV2Test {
               fulcrum drain n2 --jobs --hibernate --wait >&2
               scontrol update NodeName=n1 State=RESUME
               touch go
-              while squeue -h | grep -q .; do sleep 1; done
+              while squeue -h 2>&1 | grep -q .; do sleep 1; done
               cat out' 2>commands || { cat commands err; tail -n 30 /var/lib/fulcrum-lab/lab/*/*.log; exit 1; }
             $lab down 2>/dev/null
             find /sys/fs/cgroup -name '*slurm*'
