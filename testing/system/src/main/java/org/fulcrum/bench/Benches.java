@@ -84,10 +84,6 @@ final class Benches {
                     "protected jobs: their speed, the pause and the size of a checkpoint, and the restart",
                     nodes -> ProtectBench.measure()),
             new NamedBench(
-                    "protect-work",
-                    "computing and file work in a protected job, between checkpoints",
-                    nodes -> new ProtectedWork(nodes.lab(), nodes.effort()).measure()),
-            new NamedBench(
                     "live", "moves that copy the memory while the program runs; needs 17 GiB", LiveBench::measure),
             new NamedBench(
                     "console",
@@ -117,10 +113,6 @@ final class Benches {
                     "mpi-trips",
                     "LAMMPS and GROMACS while one rank is moved to another node and back (paper, Table 2)",
                     MpiTables::trips),
-            new NamedBench(
-                    "mpi-ranks",
-                    "migrations of busy ranks with one rank per core, compared with release 0.3 and with TCP",
-                    RankBench::measure),
             new NamedBench(
                     "mpi-pairs",
                     "latency and bandwidth between two ranks, compared with TCP and shared memory (paper, Fig. 1)",

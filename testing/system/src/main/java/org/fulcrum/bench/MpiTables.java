@@ -154,7 +154,7 @@ final class MpiTables {
     }
 
     /** Moves a rank and returns the cost of the move, in the format of {@code fulcrum migrate --json}. */
-    static JsonObject move(MpiJob job, JsonObject rank, String to) throws IOException {
+    private static JsonObject move(MpiJob job, JsonObject rank, String to) throws IOException {
         JsonObject result = job.move(rank, to).getAsJsonObject("result");
         if (result == null || !result.has("cost")) {
             throw new IOException("a rank did not move to " + to + ": " + result);
