@@ -55,12 +55,6 @@ public final class ConsoleProbe {
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         ConsoleProbe probe = new ConsoleProbe(
                 new GeneratedCluster(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]), true));
-        // JavaFX survives an exception, and would then measure a window that is not complete.
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
-            System.getLogger(ConsoleProbe.class.getName())
-                    .log(System.Logger.Level.ERROR, thread.getName() + " has failed", failure);
-            Runtime.getRuntime().halt(1);
-        });
         Platform.startup(() -> {});
         try {
             ConsoleContent console = probe.measureFirstMap();
