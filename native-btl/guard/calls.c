@@ -25,6 +25,7 @@
 #include "left_directories.h"
 #include "processes.h"
 #include "running_calls.h"
+#include "seeks.h"
 #include "tracer.h"
 #include "undo_log.h"
 
@@ -117,21 +118,24 @@ static void prepare_open(uint64_t directory, uint64_t address, uint64_t flags)
 			       use_of(flags) | ((flags & O_TRUNC) != 0 ? USE_WRITE : 0));
 }
 
-/* Finds the file of a descriptor that is open for writing. */
-static bool find_written(pid_t tid, int fd)
+static bool is_read_only(pid_t tid, int fd)
 {
 	struct stat link;
 	char path[64];
 
 	snprintf(path, sizeof(path), "/proc/%d/fd/%d", (int)tid, fd);
-	if (fd < 0 || (lstat(path, &link) == 0 && (link.st_mode & S_IWUSR) == 0))
-		return false;
-	return of_descriptor(tid, fd)->state >= TARGET_PRESENT;
+	return lstat(path, &link) == 0 && (link.st_mode & S_IWUSR) == 0;
+}
+
+/* Finds the file of a descriptor that is open for writing. */
+static bool find_written(pid_t tid, int fd)
+{
+	return fd >= 0 && !is_read_only(tid, fd) && of_descriptor(tid, fd)->state >= TARGET_PRESENT;
 }
 
 static void prepare_range(uint64_t fd, uint64_t from, uint64_t bytes)
 {
-	if (find_written((pid_t)call->pid, (int)fd))
+	if (!before_covered_content((pid_t)call->pid, (int)fd, (int64_t)from, USE_WRITE) && find_written((pid_t)call->pid, (int)fd))
 		before_content(&first, (int64_t)from, bytes > TO_THE_END - (from & TO_THE_END) ? TO_THE_END : (int64_t)(from + bytes),
 			       USE_WRITE);
 }
@@ -152,6 +156,14 @@ static void prepare_offset(pid_t tid, int fd, int64_t offset, int whence, bool e
 	offset += whence == SEEK_CUR ? descriptor_number(tid, fd, "pos:", 10) : whence == SEEK_END ? first.status.st_size : 0;
 	before_content(&first, offset, ends_append || (descriptor_number(tid, fd, "flags:", 8) & O_APPEND) == 0 ? TO_THE_END : 0,
 		       USE_STREAM);
+}
+
+static void prepare_seek(pid_t tid, int fd, int64_t offset, int whence)
+{
+	if (is_read_only(tid, fd))
+		seeks_note_read_only(tid, call->data.instruction_pointer);
+	else if (!before_covered_content(tid, fd, whence == SEEK_SET ? offset : 0, USE_STREAM))
+		prepare_offset(tid, fd, offset, whence, false);
 }
 
 static void prepare_vectors(const __u64 *a)
@@ -208,8 +220,10 @@ static void prepare_action(int signal, uint64_t address)
 /* Without a path, these calls mean the descriptor. */
 static void prepare_status(uint64_t directory, uint64_t address, uint64_t flags)
 {
-	before_content(address == 0 ? of_descriptor((pid_t)call->pid, (int)directory) : of_path(&first, directory, address, flags), 0, 0,
-		       USE_WRITE);
+	if (address != 0)
+		before_content(of_path(&first, directory, address, flags), 0, 0, USE_WRITE);
+	else if (!before_covered_content((pid_t)call->pid, (int)directory, TO_THE_END, USE_WRITE))
+		before_content(of_descriptor((pid_t)call->pid, (int)directory), 0, 0, USE_WRITE);
 }
 
 static void prepare_creation(const struct target *name, bool is_directory)
@@ -297,7 +311,7 @@ void calls_prepare(const struct seccomp_notif *waiting, struct seccomp_notif_res
 			undo_log_give_up("process %u opens a file with RESOLVE_IN_ROOT", call->pid);
 		return prepare_open(a[0], a[1], how.flags);
 	case SYS_lseek:
-		return prepare_offset(tid, (int)a[0], (int64_t)a[1], (int)a[2], false);
+		return prepare_seek(tid, (int)a[0], (int64_t)a[1], (int)a[2]);
 	case SYS_fcntl:
 		return (a[2] & O_APPEND) != 0 ? (void)0 : prepare_offset(tid, (int)a[0], 0, SEEK_CUR, true);
 	case SYS_mmap:

@@ -131,6 +131,27 @@ static void before_nameless_content(const struct target *target, bool overwrites
 		undo_log_give_up("it changes %s, which has another name", target->path);
 }
 
+static bool has_blocks_from(const struct file *file, int64_t from)
+{
+	return from >= file->old_size || from / BLOCK_BYTES >= file->complete;
+}
+
+/* The entry of an earlier file with this inode number can have outlasted the open call only if that call created the file. */
+bool before_covered_content(pid_t tid, int fd, int64_t from, unsigned use)
+{
+	const struct file *file;
+	char link[64];
+
+	snprintf(link, sizeof(link), "/proc/%d/fd/%d", (int)tid, fd);
+	file = undo_log_is_whole() ? known_file_behind(link) : NULL;
+	if (file == NULL || !writers_know(file, link, use))
+		return false;
+	if ((file->facts & FILE_NEW) == 0 && !(file->has_status && has_blocks_from(file, from)))
+		return false;
+	writers_note_call(file->watch);
+	return true;
+}
+
 void before_content(struct target *target, int64_t from, int64_t to, unsigned use)
 {
 	mode_t mode = target->status.st_mode;
@@ -155,7 +176,7 @@ void before_content(struct target *target, int64_t from, int64_t to, unsigned us
 		if (S_ISDIR(mode))
 			new_names_need_records();
 	}
-	if (from < 0 || from >= to || from >= file->old_size || from / BLOCK_BYTES >= file->complete)
+	if (from < 0 || from >= to || has_blocks_from(file, from))
 		return;
 	if (blocks_for(to) < file->complete) {
 		save_blocks(target, file, from / BLOCK_BYTES, blocks_for(to));

@@ -26,6 +26,12 @@ bool changes_check(void);
  */
 void before_content(struct target *file, int64_t from, int64_t to, unsigned use);
 
+/*
+ * Replaces before_content for a descriptor if the log needs nothing more for any change from this offset on. Returns
+ * false otherwise. `use` is USE_WRITE or USE_STREAM.
+ */
+bool before_covered_content(pid_t tid, int fd, int64_t from, unsigned use);
+
 void before_creation(const struct target *name, bool is_directory, unsigned use);
 void before_link(struct target *file, const struct target *name);
 void before_removal(struct target *name, bool is_directory);

@@ -18,6 +18,9 @@
 enum { X32_BIT = 0x40000000, WAIT_KILLABLE_RECV = 1 << 5, MAX_INSTRUCTIONS = 512 };
 enum { CHANGING_OPEN = O_ACCMODE | O_CREAT | O_TRUNC };
 
+/* The upper half of a pass. Neither an address nor a plausible number has it. */
+enum { PASS_MARK = 0x7ff5eec5 };
+
 enum test {
 	ALWAYS,
 	HAS_BIT,    /* the argument has one of the bits of the value */
@@ -28,6 +31,7 @@ enum test {
 	MAY_REWIND  /* lseek(2) may lower the offset */
 };
 
+/* The rules of one call must follow each other. */
 static const struct rule {
 	int number;
 	enum test test;
@@ -86,8 +90,26 @@ static void allow_own_signals(void)
 	answer(SECCOMP_RET_ALLOW);
 }
 
+uint64_t filter_seek_pass(uint64_t return_address)
+{
+	return (uint64_t)PASS_MARK << 32 | (uint32_t)return_address;
+}
+
+static void allow_seek_with_pass(void)
+{
+	load_half(3, 1);
+	code[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PASS_MARK, 0, 5);
+	load(offsetof(struct seccomp_data, instruction_pointer));
+	code[length++] = (struct sock_filter)BPF_STMT(BPF_MISC | BPF_TAX, 0);
+	load_half(3, 0);
+	code[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_X, 0, 0, 1);
+	answer(SECCOMP_RET_ALLOW);
+}
+
 static void add_test(const struct rule *rule)
 {
+	if (rule->test == MAY_REWIND)
+		allow_seek_with_pass();
 	if (rule->test == IS_ACTION)
 		allow_own_signals();
 	if (rule->test == ALWAYS) {
@@ -133,7 +155,10 @@ long guard_install_filter(void)
 		unsigned short jump = length++;
 
 		add_test(rule);
-		load(offsetof(struct seccomp_data, nr));
+		if (rule + 1 < rules + RULES && rule[1].number == rule->number)
+			load(offsetof(struct seccomp_data, nr));
+		else
+			answer(SECCOMP_RET_ALLOW);
 		code[jump] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (unsigned)rule->number, 0,
 							  (unsigned char)(length - jump - 1));
 	}

@@ -4,6 +4,7 @@
 
 #include <signal.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 /* Has bit N for signal N. A thread causes these signals itself, so they never interrupt its calls. */
 #define FILTER_OWN_SIGNALS \
@@ -15,5 +16,11 @@ enum { NR_FCHMODAT2 = 452 };
 
 /* Returns whether a call waits for the guard, at least with some arguments. */
 bool filter_may_hold(long number);
+
+/*
+ * Returns the fourth argument with which lseek(2) does not wait. It is valid only for the instruction before this address,
+ * so a pass that has stayed in a register does not help another call.
+ */
+uint64_t filter_seek_pass(uint64_t return_address);
 
 #endif

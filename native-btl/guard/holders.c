@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "known_files.h"
@@ -27,19 +26,14 @@ static bool is_open_for_writing(const char *link)
 	return lstat(link, &status) == 0 && (status.st_mode & S_IWUSR) != 0;
 }
 
-/* Uses cached attributes, because a question for the times would make NFS write the file back. */
 static void scan_descriptor(pid_t pid, int fd)
 {
 	struct holder holder = {.pid = pid, .fd = fd};
 	char path[64], text[96];
-	struct statx status;
 	struct file *file;
 
 	snprintf(path, sizeof(path), "/proc/%d/fd/%d", (int)pid, fd);
-	if (!is_open_for_writing(path) || statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, STATX_TYPE | STATX_INO | STATX_NLINK, &status) != 0 ||
-	    !S_ISREG(status.stx_mode) || status.stx_nlink == 0)
-		return;
-	file = known_file_at(makedev(status.stx_dev_major, status.stx_dev_minor), status.stx_ino);
+	file = is_open_for_writing(path) ? known_file_behind(path) : NULL;
 	snprintf(path, sizeof(path), "fdinfo/%d", fd);
 	if (file != NULL && process_read(pid, path, text, sizeof(text)) &&
 	    sscanf(text, "pos: %ld flags: %o", &holder.offset, (unsigned *)&holder.flags) == 2)

@@ -1,8 +1,10 @@
 #define _GNU_SOURCE
 #include "known_files.h"
 
+#include <fcntl.h>
 #include <search.h>
 #include <stdlib.h>
+#include <sys/sysmacros.h>
 
 #include "support.h"
 #include "undo_log.h"
@@ -42,6 +44,16 @@ struct file *known_file_at(dev_t device, ino_t inode)
 	struct file **found = tfind(&(struct file){.device = device, .inode = inode}, &files, compare_files);
 
 	return found == NULL ? NULL : *found;
+}
+
+struct file *known_file_behind(const char *link)
+{
+	struct statx status;
+
+	if (statx(AT_FDCWD, link, AT_STATX_DONT_SYNC, STATX_TYPE | STATX_INO | STATX_NLINK, &status) != 0 || !S_ISREG(status.stx_mode) ||
+	    status.stx_nlink == 0)
+		return NULL;
+	return known_file_at(makedev(status.stx_dev_major, status.stx_dev_minor), status.stx_ino);
 }
 
 struct file *known_file_add(const struct target *target, uint64_t generation)

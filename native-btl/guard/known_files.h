@@ -46,6 +46,12 @@ void known_files_clear(void);
 /* Returns the entry of an inode number, which may be that of an earlier file; or NULL. */
 struct file *known_file_at(dev_t device, ino_t inode);
 
+/*
+ * Like known_file_at, for the regular file behind a link in /proc, if that file has a name. Uses cached attributes, because
+ * a question for the times would make NFS write the file back.
+ */
+struct file *known_file_behind(const char *link);
+
 /* Creates the entry of a file. It replaces that of an earlier file with the same inode number. */
 struct file *known_file_add(const struct target *target, uint64_t generation);
 

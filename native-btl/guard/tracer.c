@@ -29,7 +29,8 @@
 enum { ERESTARTSYS = 512, TIMEOUT_SECONDS = 5, SAMPLE_MILLIS = 250, SLEEP_PER_SAMPLING = 500 };
 
 /* The requests. A thread's id means its process, and with the bit RELEASE only that thread. */
-enum { PAUSE = -1, RESUME = -2, RELEASE = 1 << 30 };
+enum { PAUSE = -1, RESUME = -2, END_HOLD = -3, RELEASE = 1 << 30, HOLD = 1 << 29 };
+enum { HOLD_POLL_MICROS = 100, HOLD_TIMEOUT_MILLIS = 100 };
 enum { OPTIONS = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD };
 
 #define BIT(signal) (1ULL << ((signal) - 1))
@@ -236,13 +237,55 @@ static int sample_if_due(void)
 	return traced == NULL ? -1 : (int)((due_nanos - now) / MILLI_NANOS) + 1;
 }
 
+static bool is_holding, stays_traced, has_untraced_thread, has_running_thread;
+static _Atomic pid_t held_tid;
+
+/* An interrupted thread that sleeps will stop before it leaves the kernel. */
+static void hold_thread(pid_t pid, int tid)
+{
+	(void)pid;
+	if (stays_traced)
+		interrupt(tid);
+	else
+		release(tid);
+	has_untraced_thread |= process_number(tid, "status", "TracerPid:", 10) != tracer_tid;
+}
+
+static void check_running(pid_t pid, int tid)
+{
+	(void)pid;
+	has_running_thread |= process_number(tid, "status", "State:\tR", 10) == 0;
+}
+
+static bool hold(pid_t tid)
+{
+	int64_t end_nanos = clock_nanos(CLOCK_MONOTONIC) + HOLD_TIMEOUT_MILLIS * MILLI_NANOS;
+
+	if (process_number(tid, "status", "Threads:", 10) == 1)
+		return true;
+	stays_traced = is_traced(tid);
+	has_untraced_thread = false;
+	seize_process(tid);
+	if (!process_for_each(tid, "task", hold_thread) || has_untraced_thread)
+		return false;
+	do {
+		usleep(HOLD_POLL_MICROS);
+		has_running_thread = false;
+		process_for_each(tid, "task", check_running);
+	} while (has_running_thread && clock_nanos(CLOCK_MONOTONIC) < end_nanos);
+	return !has_running_thread;
+}
+
 static void carry_out(pid_t request)
 {
+	is_holding = request > 0 && (request & HOLD) != 0;
 	is_paused = request == PAUSE || (is_paused && request != RESUME);
 	if (request == PAUSE)
 		for_traced(interrupt);
 	else if (request == RESUME)
 		process_for_descendants(keeper, seize_if_it_has_handlers);
+	else if (is_holding || request == END_HOLD)
+		held_tid = is_holding && !is_paused && hold(request & ~HOLD) ? request & ~HOLD : 0;
 	else if ((request & RELEASE) != 0)
 		release(request & ~RELEASE);
 	else if (!is_paused)
@@ -263,7 +306,8 @@ static void *run(void *unused)
 	sources[2].fd = signalfd(-1, &children, SFD_NONBLOCK | SFD_CLOEXEC);
 	for (;;) {
 		poll(sources, 3, sample_if_due());
-		if (sources[0].revents != 0 && recv(handlers[1], &tid, sizeof(tid), 0) > 0) {
+		while ((sources[0].revents != 0 || is_holding) && recv(handlers[1], &tid, sizeof(tid), 0) > 0) {
+			sources[0].revents = 0;
 			carry_out(tid);
 			send(handlers[1], &tid, sizeof(tid), 0);
 		}
@@ -324,6 +368,17 @@ void tracer_release_inner(pid_t inner_tid)
 {
 	wanted_inner_tid = inner_tid;
 	process_for_descendants(keeper, release_wanted_threads);
+}
+
+bool tracer_hold(pid_t tid)
+{
+	await(handlers[0], tid | HOLD);
+	return held_tid == tid;
+}
+
+void tracer_end_hold(void)
+{
+	await(handlers[0], END_HOLD);
 }
 
 void tracer_pause(void)

@@ -28,6 +28,15 @@ void tracer_release_inner(pid_t inner_tid);
 /* Releases a thread that waits for the guard, when its call returns. Returns false if the thread is not traced. */
 bool tracer_release_soon(pid_t tid);
 
+/*
+ * Keeps all threads of a process from executing its code, and the runtime from freezing it, until tracer_end_hold.
+ * Returns false if that is impossible now. `tid` must wait for the guard.
+ */
+bool tracer_hold(pid_t tid);
+
+/* Must soon follow each tracer_hold. */
+void tracer_end_hold(void);
+
 /* Returns when no process is traced, so that the runtime can freeze the job. */
 void tracer_pause(void);
 

@@ -14,7 +14,7 @@
 #include "lease.h"
 #include "support.h"
 
-enum { ADLER_MODULUS = 65521, ADLER_RUN = 5552 };
+enum { ADLER_MODULUS = 65521, ADLER_RUN = 256 };
 
 /* UndoLog.java reads no more changes than this. */
 enum { MAX_RECORDS = 16 << 20 };
@@ -31,6 +31,7 @@ static const char first_line[] = "fulcrum-undo 2\n";
 static int file = -1;
 static int unsynced_parent = -1; /* the directory, until it has the name of the log on its disk */
 static bool is_dirty;
+static off_t padded_bytes;
 static char saved[PATH_MAX];
 static unsigned long saved_count, record_count;
 
@@ -72,22 +73,31 @@ void undo_log_begin(const char *directory, const char *number)
 	if (file < 0 || write(file, first_line, strlen(first_line)) < 0 || mkdir(saved, 0700) != 0)
 		give_up_writing(errno);
 	record_count = 0;
+	padded_bytes = 0;
 	is_dirty = true;
 }
 
+/* The compiler turns the inner loop into vector instructions. The sums have room for 256 MiB. */
 static uint32_t adler(uint32_t sum, const unsigned char *bytes, size_t count)
 {
-	uint32_t low = sum & 0xffff, high = sum >> 16;
+	uint64_t low = sum & 0xffff, high = sum >> 16;
 
-	while (count > 0) {
-		for (int run = 0; run < ADLER_RUN && count > 0; run++, count--) {
-			low += *bytes++;
-			high += low;
+	for (; count >= ADLER_RUN; count -= ADLER_RUN, bytes += ADLER_RUN) {
+		uint16_t plain = 0;
+		int32_t weighted = 0;
+
+		for (int16_t i = 0, weight = ADLER_RUN; i < ADLER_RUN; i++, weight--) {
+			plain += bytes[i];
+			weighted += weight * (int16_t)bytes[i];
 		}
-		low %= ADLER_MODULUS;
-		high %= ADLER_MODULUS;
+		high += ADLER_RUN * low + (uint64_t)weighted;
+		low += plain;
 	}
-	return high << 16 | low;
+	while (count-- > 0) {
+		low += *bytes++;
+		high += low;
+	}
+	return (uint32_t)(high % ADLER_MODULUS << 16 | low % ADLER_MODULUS);
 }
 
 uint64_t undo_log_new_serial(void)
@@ -123,8 +133,23 @@ void undo_log_add(enum undo_kind kind, uint64_t serial, const char *path, const 
 	is_dirty = true;
 }
 
+/*
+ * Lets the next records overwrite zeros, at which a reader stops. A sync of a file that has not grown needs no commit of
+ * the file system's journal. A failure costs only that speed.
+ */
+static void pad(void)
+{
+	static const char zeros[64 << 10];
+	off_t end = lseek(file, 0, SEEK_CUR);
+
+	if (end > padded_bytes && pwrite(file, zeros, sizeof(zeros), end) > 0)
+		padded_bytes = end + (off_t)sizeof(zeros);
+}
+
 void undo_log_sync(void)
 {
+	if (file >= 0 && is_dirty)
+		pad();
 	if (file >= 0 && unsynced_parent >= 0 && fsync(unsynced_parent) != 0 && errno != EINVAL)
 		give_up_writing(errno);
 	if (file >= 0 && is_dirty && fdatasync(file) != 0)

@@ -24,7 +24,7 @@ struct watch {
 	bool is_announced; /* a call since the last check may have led to a write */
 	bool is_outdated;  /* the job has written since the last observation */
 	bool is_suspect;   /* the offsets do not explain the last observation */
-	bool is_mapped;
+	bool is_mapped, is_path_confirmed;
 	struct holders *holders; /* only during a check */
 	int descriptions;
 	unsigned long long offset_sum;
@@ -124,6 +124,26 @@ void writers_note(struct file *file, const struct target *target, unsigned use)
 	/* A new file needs no record while its name is unsettled. */
 	if (file->is_logged && file->facts != file->logged_facts)
 		log_file(file, watch->path, 0, (file->facts & ~file->logged_facts & (FILE_OPEN | FILE_WRITTEN)) != 0);
+}
+
+static bool leads_to(const char *link, const char *path)
+{
+	char text[PATH_MAX];
+	ssize_t length = readlink(link, text, sizeof(text));
+
+	return length == (ssize_t)strlen(path) && memcmp(text, path, (size_t)length) == 0;
+}
+
+/* The path of a new file is compared only once per check. */
+bool writers_know(const struct file *file, const char *link, unsigned use)
+{
+	unsigned facts = FILE_OPEN | ((use & USE_WRITE) != 0 ? FILE_WRITTEN : 0);
+
+	if (file->watch == NULL || (file->facts & (facts | FILE_REMOVING | FILE_GONE)) != facts)
+		return false;
+	if ((file->facts & FILE_NEW) == 0 || !file->watch->is_path_confirmed)
+		file->watch->is_path_confirmed = leads_to(link, file->watch->path);
+	return file->watch->is_path_confirmed;
 }
 
 void writers_note_call(struct watch *watch)
@@ -358,7 +378,7 @@ bool writers_check(pid_t keeper)
 			check(watch, is_scan_complete);
 		holders_free(watch->holders);
 		watch->holders = NULL;
-		watch->is_mapped = false;
+		watch->is_mapped = watch->is_path_confirmed = false;
 		is_undecided |= watch->calls > 0;
 		if (watch->file == NULL && watch->calls == 0)
 			remove_watch(link);

@@ -19,7 +19,10 @@ enum {
 /* Precedes a call. */
 void writers_note(struct file *file, const struct target *target, unsigned use);
 
-/* Precedes a change of a watched file through a descriptor whose name is gone. */
+/* Returns whether a call with USE_WRITE or USE_STREAM would tell writers_note nothing new about the file behind a link in /proc. */
+bool writers_know(const struct file *file, const char *link, unsigned use);
+
+/* Replaces writers_note if writers_know is true, or if the name of a watched file is gone. */
 void writers_note_call(struct watch *watch);
 
 /* Returns whether a call that concerns a file may still run. */

@@ -46,6 +46,21 @@ class ProtectedJobFilesTest extends ProtectedJobLab {
         }
     }
 
+    /** The guard has changed the C library of such a program, and the image must contain that change. */
+    @Test
+    void programThatSeeksOftenRestartsAndMigrates() throws IOException {
+        String seeker =
+                "perl -e 'open F, $^X; sysseek F, $_, 0 for 1..9999; mkdir seeks; until (-e go) { sysseek F, 1, 0; sysread F, $_, 3; /ELF/ or die; select $a, $a, $a, 0.01 }' & ";
+        try (ScriptJob job = start(
+                "", seeker + "until [ -e seeks ]; do sleep 0.05; done; trap 'wait $! || exit 1' EXIT; " + SCRIPT)) {
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            job.moveTo(row(job).get("home").getAsString().equals("n2") ? "n3" : "n2");
+            awaitProtected(job, 4);
+            assertRanOnce(job);
+        }
+    }
+
     @Test
     void jobSharesFilesLocksAndQueuesWithItsFirstHome() throws IOException {
         try (ScriptJob job = new ScriptJob(
