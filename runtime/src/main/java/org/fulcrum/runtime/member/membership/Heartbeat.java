@@ -58,6 +58,7 @@ public final class Heartbeat implements AutoCloseable {
     private final Semaphore earlyBeatRequests = new Semaphore(0);
     private final AtomicLong viewChanges = new AtomicLong();
     private final AtomicBoolean changed = new AtomicBoolean();
+    private final AtomicBoolean needsDecision = new AtomicBoolean();
     private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::run);
     private volatile boolean stopped;
 
@@ -96,6 +97,14 @@ public final class Heartbeat implements AutoCloseable {
     /** Starts the next heartbeat early, because a new member may not know this member yet. */
     void viewChanged() {
         viewChanges.incrementAndGet();
+        beatEarly();
+    }
+
+    /**
+     * Starts the next heartbeat early, and passes its report to the listener. Called when another node has got room.
+     */
+    void decideEarly() {
+        needsDecision.set(true);
         beatEarly();
     }
 
@@ -170,7 +179,7 @@ public final class Heartbeat implements AutoCloseable {
                     partnerSites.reportReceivers(controlPlane.reachableSites()),
                     clusterState.nodesWithIdleCpu(partnerSites.site()));
         }
-        if (measure || urgent) {
+        if (needsDecision.getAndSet(false) || measure || urgent) {
             reportListener.accept(report);
         }
         serveListeners();

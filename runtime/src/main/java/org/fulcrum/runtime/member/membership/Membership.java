@@ -75,7 +75,12 @@ public final class Membership implements AutoCloseable {
         return new GossipListener() {
             @Override
             public void statusReceived(ControlMessage.StatusMessage news) {
+                boolean couldHelp = news instanceof NodeReport report
+                        && FreedCpu.couldHelp(readingOf(name), readingOf(report.name()), report.reading());
                 clusterState.receiveNews(news);
+                if (couldHelp && heartbeat.isDone()) {
+                    heartbeat.join().decideEarly();
+                }
             }
 
             @Override
@@ -135,7 +140,8 @@ public final class Membership implements AutoCloseable {
     /**
      * Starts the heartbeat.
      *
-     * @param reportListener receives the report of this member after each measurement and each urgent change
+     * @param reportListener receives the report of this member after each measurement, each urgent change, and each
+     *     {@link FreedCpu}
      */
     public void startHeartbeat(SelfReport self, Consumer<NodeReport> reportListener) {
         Heartbeat started = new Heartbeat(self, clusterState, controlPlane, policy, partnerSites, report -> {

@@ -341,11 +341,12 @@ public final class ManagedProcesses implements AutoCloseable {
     private void watchProcesses() {
         long shrunkNanos = System.nanoTime();
         long emptyPolls = 0;
-        try {
+        try (ProcessEnds ends = new ProcessEnds()) {
             while (!Thread.currentThread().isInterrupted()) {
                 long startNanos = System.nanoTime();
                 forEachProcess(this::forgetIfEnded);
                 runLogged(() -> descendantSearch.poll(processes.values()).forEach(this::manageChild));
+                forEachProcess(p -> watchIfAtHome(p, ends));
                 forEachProcess(ManagedProcess::bringHomeIfNeeded);
                 forEachProcess(ManagedProcess::enforceProcessorLimit);
                 if (startNanos - shrunkNanos > SHRINK_INTERVAL_NANOS) {
@@ -353,7 +354,9 @@ public final class ManagedProcesses implements AutoCloseable {
                     forEachProcess(ManagedProcess::shrinkBuffers);
                 }
                 long workMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                Thread.sleep(Math.clamp(SLEEP_PER_WORK * workMillis, POLL_INTERVAL_MILLIS, MAX_POLL_INTERVAL_MILLIS));
+                long sleepMillis =
+                        Math.clamp(SLEEP_PER_WORK * workMillis, POLL_INTERVAL_MILLIS, MAX_POLL_INTERVAL_MILLIS);
+                ends.reportFor(Duration.ofMillis(sleepMillis), this::noteEnd);
                 emptyPolls = processes.isEmpty() && !descendantSearch.hasCandidates() ? emptyPolls + 1 : 0;
                 if (emptyPolls > MAX_EMPTY_POLLS) {
                     awaitProcess();
@@ -362,6 +365,17 @@ public final class ManagedProcesses implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** A host reports the end of a process that is away. */
+    private static void watchIfAtHome(ManagedProcess process, ProcessEnds ends) {
+        if (process.state() == State.AT_HOME) {
+            ends.watch(new ProcessId(process.pid(), process.startTicks()));
+        }
+    }
+
+    private void noteEnd(ProcessId ended) {
+        runLogged(() -> Optional.ofNullable(processes.get(ended.pid())).ifPresent(this::forgetIfEnded));
     }
 
     private synchronized void awaitProcess() throws InterruptedException {
