@@ -50,16 +50,21 @@ record JobsForReboot(String self, DrainRequests drain, StoredJobs stored, IntFun
         SwitchOffCheck check = drain.check();
         List<NodeNeed> found = new ArrayList<>(check.lastingNeeds());
         found.removeIf(need -> need.underWay() || need.subject().isEmpty());
-        found.addAll(without(found, check.slurm().allocationsWithoutScript(running(), userNames)));
+        found.addAll(without(found, allocationsWithoutScript()));
         return found.isEmpty()
                 ? check.drain().firstStayingJob(hibernates).stream().toList()
                 : found;
     }
 
+    private List<NodeNeed> allocationsWithoutScript() throws IOException {
+        SwitchOffCheck check = drain.check();
+        return check.slurm().allocationsWithoutScript(running(), check::hasLeft, userNames);
+    }
+
     /** Returns the allocations that only Slurm's controller knows, as far as it answers. */
     List<NodeNeed> allocationsBesides(List<NodeNeed> known) {
         try {
-            return without(known, drain.check().slurm().allocationsWithoutScript(running(), userNames));
+            return without(known, allocationsWithoutScript());
         } catch (IOException e) {
             return List.of(new NodeNeed(NodeNeed.Kind.JOB, "", "Slurm may have further jobs here: " + e.getMessage()));
         }

@@ -81,7 +81,7 @@ record SwitchOffCheck(
         return needs;
     }
 
-    private boolean hasLeft(String slurmId) {
+    boolean hasLeft(String slurmId) {
         return registry.entries().stream()
                 .anyMatch(entry -> entry.stage() == JobEntry.Stage.LEFT
                         && entry.job().slurmId().equals(slurmId));

@@ -75,7 +75,7 @@ record JobNetworkCheck(NodeConfig config, Consumer<Diagnosis> results) {
             PartNetworks.tryKernel(Agent.Programs.unpack(ProgramDirectory.of(config)));
             return true;
         } catch (KernelException lacking) {
-            reportNoParts(Failures.describe(lacking), "run `modprobe -a vxlan veth nf_tables`");
+            reportNoParts(Failures.describe(lacking), "run `modprobe -a vxlan veth nf_tables unix_diag`");
         } catch (IOException | IllegalStateException noTrial) {
             results.accept(Level.NOTE.of(
                     CHECK,

@@ -120,7 +120,7 @@ public record SlurmPrerequisites(SlurmSettings settings, Optional<NodeConfig> co
                         .run((int) ProcessHandle.current().pid()));
         results.accept(Level.NOTE.of(
                 NETWORK,
-                "for multi-node jobs, each node needs slurmctld, pasta, and the modules vxlan, veth and nf_tables",
+                "for multi-node jobs, each node needs slurmctld, pasta, and the modules vxlan, veth, nf_tables and unix_diag",
                 "run `fulcrum doctor` on a compute node"));
         results.accept(Level.NOTE.of(
                 NETWORK,

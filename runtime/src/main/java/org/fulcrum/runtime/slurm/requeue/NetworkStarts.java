@@ -53,7 +53,12 @@ public final class NetworkStarts {
     private static boolean prefersProtection(SlurmAllocation proxy, Supplier<String> script) {
         return !proxy.variable(SlurmProtection.VARIABLE).isEmpty()
                 && proxy.variable("SLURM_JOB_NUM_NODES").equals("1")
-                && !HandoverWarnings.containsSrun(script.get());
+                && isKnownToLackSrun(script.get());
+    }
+
+    /** A job whose script cannot be read gets its network, and then a warning about its protection. */
+    private static boolean isKnownToLackSrun(String script) {
+        return !script.isEmpty() && !HandoverWarnings.containsSrun(script);
     }
 
     /** Returns a warning if the variable of a job has an unknown value. */

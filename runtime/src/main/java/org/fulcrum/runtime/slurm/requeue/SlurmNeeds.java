@@ -95,8 +95,10 @@ public final class SlurmNeeds {
      * Returns the allocations that may have no process on this node, as those of salloc, besides the given jobs of
      * Fulcrum.
      */
-    public List<NodeNeed> allocationsWithoutScript(List<Job> known, IntFunction<String> userNames) throws IOException {
+    public List<NodeNeed> allocationsWithoutScript(
+            List<Job> known, Predicate<String> hasLeft, IntFunction<String> userNames) throws IOException {
         return allocations(Duration.ZERO).stream()
+                .filter(job -> !hasLeft.test(job.id()))
                 .filter(job -> !job.isBatch() || job.demands().nodeCount() > 1)
                 .filter(job -> known.stream().noneMatch(own -> own.slurmId().equals(job.id())))
                 .map(job -> new NodeNeed(
