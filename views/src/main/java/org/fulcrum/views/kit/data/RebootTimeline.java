@@ -50,6 +50,9 @@ public record RebootTimeline(Map<String, Span> spans, Optional<Instant> end, boo
         Collections.sort(lengths);
         Duration turn = lengths.isEmpty() ? ASSUMED_TURN : lengths.get((lengths.size() - 1) / 2);
         for (RebootProgress.Node node : inStages(reboot, stage -> percentLeft(stage) > 0)) {
+            if (node.stage() != RebootStage.REBOOTING && cluster.isDown(node.name())) {
+                continue;
+            }
             Duration left = turn.multipliedBy(percentLeft(node.stage())).dividedBy(100);
             Instant from = latest(freeTurns.remove(), node.since().plus(left).minus(turn));
             Instant to = latest(latest(now, from), node.since().plus(left));

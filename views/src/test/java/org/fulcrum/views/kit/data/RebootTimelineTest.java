@@ -50,4 +50,11 @@ class RebootTimelineTest {
         assertEquals(Optional.of(65L), minutesLeft(sample));
         assertEquals(Optional.of(10L), minutesLeft(sample.silentNodeWithOneProtectedJob()));
     }
+
+    @Test
+    void nodeThatFallsSilentInItsDrainLosesItsTurn() {
+        SlurmSamples sample = new SlurmSamples().reboot(1, WAITING, EMPTYING, WAITING);
+        assertEquals(Optional.of(15L), minutesLeft(sample));
+        assertEquals(Optional.of(10L), minutesLeft(sample.silentNodeWithOneProtectedJob()));
+    }
 }
