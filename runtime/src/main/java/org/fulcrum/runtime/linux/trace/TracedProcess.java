@@ -451,8 +451,11 @@ public final class TracedProcess {
      * @param options ptrace options for new threads, as in {@link #seizeAll(long)}
      */
     public void runOutOfVdso(long options) {
-        Optional<Vdso> vdso = Vdso.of(this);
-        for (int turn = 0; vdso.isPresent() && runOut(vdso.get()); turn++) {
+        Optional<Vdso> found = Vdso.of(this);
+        vdso = found.orElse(null);
+        for (int turn = 0; found.isPresent() && runOut(found.get()); turn++) {
+            forgetVdso(); // the program has run
+
             if (turn == MAX_VDSO_TURNS) {
                 throw new KernelException("process " + pid + " does not leave the vdso", Errno.EAGAIN);
             }
