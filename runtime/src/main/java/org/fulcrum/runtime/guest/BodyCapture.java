@@ -92,12 +92,15 @@ final class BodyCapture {
 
     /** Copies the memory of the running body in rounds, and reports their progress to the home node. */
     synchronized void copyWhileRunning(
-            CommandQueue.HomeCommand command, RunningProcess body, Precopy.Connector target, MoveTiming timing)
+            CommandQueue.HomeCommand command,
+            RunningProcess body,
+            Precopy.Connector target,
+            MoveTiming timing,
+            long maxBytesWithoutRounds)
             throws IOException {
         precopy.close();
         PrecopyStatus last = PrecopyStatus.NONE;
-        FrameStream connection = pages.get();
-        if (connection != null && Precopy.needsRounds(body.localPid(), connection, timing)) {
+        if (Precopy.needsRounds(body.localPid(), maxBytesWithoutRounds, timing)) {
             try {
                 last = precopy.run(Map.of(0, body), List.of(), target, timing, status -> {
                     command.answer(Frames.PRECOPY_STATUS, status.encode());

@@ -63,6 +63,7 @@ record MovePerformer(
     private MoveResult attempt(ManagedProcess process, String node, MoveProgress progress, MoveOrder order) {
         try {
             ManagedProcess.Away away = process.away();
+            progress.skipRoundsUpTo(examination.maxBytesWithoutRounds(process, node, progress.timing()));
             return node.equals(process.key().home()) && away != null
                     ? moves.toHome(process, away, progress)
                     : moveAway(process, node, progress, order);

@@ -16,7 +16,6 @@ import org.fulcrum.runtime.core.precopy.RoundPlanner;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.pages.PageSelection;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.sys.Bandwidth;
 import org.fulcrum.runtime.linux.sys.IdleProcessors;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.platform.KernelFeature;
@@ -32,9 +31,6 @@ public final class Precopy implements AutoCloseable {
 
     /** A process of a job with less memory is not worth its stop. */
     private static final long MIN_PROCESS_BYTES = 2 << 20;
-
-    /** A little less than 1 Gbit/s. */
-    private static final double SLOW_BYTES_PER_SECOND = 100e6;
 
     private static final long SHARED_REPORT_BYTES = 1 << 20;
 
@@ -74,29 +70,19 @@ public final class Precopy implements AutoCloseable {
         pids.forEach(pid -> sizes.put(pid, ProcFs.privateBytes(pid)));
         sizes.values().removeIf(bytes -> bytes < MIN_PROCESS_BYTES);
         long bytes = sizes.values().stream().mapToLong(Long::longValue).sum();
-        boolean hasRounds = KernelFeatures.has(KernelFeature.WRITE_TRACKING)
+        return isWorthTracking(bytes, timing) ? List.copyOf(sizes.keySet()) : List.of();
+    }
+
+    /** Returns whether a process that moves without its job needs rounds. */
+    public static boolean needsRounds(int pid, long maxBytesWithoutRounds, MoveTiming timing) {
+        long bytes = ProcFs.privateBytes(pid);
+        return bytes > maxBytesWithoutRounds && bytes >= MIN_PROCESS_BYTES && isWorthTracking(bytes, timing);
+    }
+
+    private static boolean isWorthTracking(long bytes, MoveTiming timing) {
+        return KernelFeatures.has(KernelFeature.WRITE_TRACKING)
                 && plannerOf(timing)
                         .beginRound(bytes, PrecopyStatus.NONE.bytesPerSecond(), timing.withinMillis() / 1e3);
-        return hasRounds ? List.copyOf(sizes.keySet()) : List.of();
-    }
-
-    /**
-     * Returns whether a process that moves without its job needs rounds. An encrypted connection is slower, and may
-     * lead to another site.
-     *
-     * @param pages the connection for the pages of the pause
-     */
-    public static boolean needsRounds(int pid, FrameStream pages, MoveTiming timing) {
-        return (pages.socket().isEncrypted() || !fitsIntoPause(ProcFs.privateBytes(pid), timing))
-                && !candidates(List.of(pid), timing).isEmpty();
-    }
-
-    /**
-     * Returns whether even a slow network of a site carries this memory in the wanted pause. Rounds would then cost
-     * more than the rest of the move.
-     */
-    public static boolean fitsIntoPause(long bytes, MoveTiming timing) {
-        return !Bandwidth.OF_NODE.isLimited() && bytes / SLOW_BYTES_PER_SECOND <= timing.pauseMillis() / 1e3;
     }
 
     /** Returns whether files of this size are worth rounds. */

@@ -22,6 +22,9 @@ public final class RoundPlanner {
 
     private static final double SLOWDOWN_STEP = 4;
 
+    /** A little less than 1 Gbit/s. */
+    private static final double SLOW_BYTES_PER_SECOND = 100e6;
+
     private final double pauseSeconds;
     private int rounds;
     private long lastBytes;
@@ -33,6 +36,14 @@ public final class RoundPlanner {
     /** Plans the rounds of one move that must reach this pause. */
     public RoundPlanner(double pauseSeconds) {
         this.pauseSeconds = pauseSeconds;
+    }
+
+    /**
+     * Returns the memory that even a slow network of a site carries in the pause. For a single process of this size,
+     * rounds would cost more than the rest of the move.
+     */
+    public long bytesThatFitWithinSite() {
+        return (long) (pauseSeconds * SLOW_BYTES_PER_SECOND);
     }
 
     /** Returns whether memory of this size is worth a round. */

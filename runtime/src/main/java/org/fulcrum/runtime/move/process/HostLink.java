@@ -205,7 +205,13 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * Makes the host copy the memory of the running body to another node. Returns when the rounds have ended, or the
      * observer ends them. A deputy loop must read the stream.
      */
-    public void copyWhileRunning(String host, int port, String token, MoveTiming timing, Precopy.Observer observer)
+    public void copyWhileRunning(
+            String host,
+            int port,
+            String token,
+            MoveTiming timing,
+            long maxBytesWithoutRounds,
+            Precopy.Observer observer)
             throws MoveFailed, IOException {
         send(
                 Frames.PRECOPY,
@@ -215,6 +221,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
                         .putString(token)
                         .putLong(timing.pauseMillis())
                         .putLong(timing.withinMillis())
+                        .putLong(maxBytesWithoutRounds)
                         .payload());
         PrecopyStatus status = PrecopyStatus.NONE;
         long lastNanos = System.nanoTime();

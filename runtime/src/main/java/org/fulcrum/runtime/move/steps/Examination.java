@@ -12,7 +12,9 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
+import org.fulcrum.runtime.core.precopy.RoundPlanner;
 import org.fulcrum.runtime.core.residency.ResidencyMachine.State;
+import org.fulcrum.runtime.linux.sys.Bandwidth;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.process.ManagedProcesses;
@@ -26,7 +28,6 @@ import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
 import org.fulcrum.runtime.platform.KernelFeature;
-import org.fulcrum.runtime.precopy.Precopy;
 import org.fulcrum.runtime.precopy.WriteSampler;
 
 /** Checks whether a process can move, estimates the pause, and reserves a place on the target node. Thread-safe. */
@@ -95,13 +96,22 @@ public final class Examination {
                     "frozen-copy",
                     process.node() + " cannot copy this memory while the program runs; check `fulcrum doctor` there"));
         }
-        boolean staysInSite = node.map(name -> name.equals(nodeName) || peers.isInLocalSite(name))
-                .orElse(true);
-        MemoryUse copied = staysInSite && Precopy.fitsIntoPause(use.bytes(), timing)
+        MemoryUse copied = use.bytes() <= maxBytesWithoutRounds(process, node.orElse(nodeName), timing)
                 ? MemoryUse.frozen(use.bytes(), use.threads())
                 : use;
         return estimate.verdict(
                 MoveEstimate.Subject.PROCESS, reasons, copied.plus(MemoryUse.frozen(fileBytes, 0)), 1, node, timing);
+    }
+
+    /** Returns the size up to which a process is copied in the pause. Only its source knows its present size. */
+    public long maxBytesWithoutRounds(ManagedProcess process, String node, MoveTiming timing) {
+        return isInSite(process.node()) && isInSite(node) && !Bandwidth.OF_NODE.isLimited()
+                ? new RoundPlanner(timing.pauseMillis() / 1e3).bytesThatFitWithinSite()
+                : 0;
+    }
+
+    private boolean isInSite(String node) {
+        return node.equals(nodeName) || peers.isInLocalSite(node);
     }
 
     private Verdict examine(ManagedProcess process, Optional<String> node) throws OperatorException {
@@ -112,8 +122,7 @@ public final class Examination {
             Limits.ofHome(nodeName, awayCount.getAsLong()).ifPresent(reasons::add);
         }
         if (process.isPrivileged()) {
-            boolean leavesSite = node.filter(name -> !name.equals(nodeName) && !peers.isInLocalSite(name))
-                    .isPresent();
+            boolean leavesSite = !isInSite(node.orElse(nodeName));
             reasons.add(privilegedReason(process, leavesSite));
             if (leavesSite) {
                 return verdict(reasons, findings.bytes());

@@ -70,7 +70,7 @@ final class HomeSource implements MoveSource, StoppedProcess {
 
     @Override
     public void copyWhileRunning(PagesAddress target) throws MoveFailed {
-        if (!Precopy.needsRounds(process.pid(), Objects.requireNonNull(pagesStream), progress.timing())) {
+        if (!Precopy.needsRounds(process.pid(), progress.maxBytesWithoutRounds(), progress.timing())) {
             return;
         }
         try {

@@ -55,6 +55,7 @@ final class HostSource implements MoveSource {
                             target.port(),
                             target.precopyToken(),
                             progress.timing(),
+                            progress.maxBytesWithoutRounds(),
                             status -> progress.continues(status) && !process.needsHome());
         } catch (IOException e) {
             throw new MoveFailed("pages", "cannot copy the memory to " + progress.to() + ": " + e.getMessage());

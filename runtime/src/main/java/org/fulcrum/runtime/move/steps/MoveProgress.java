@@ -38,6 +38,7 @@ public final class MoveProgress implements Precopy.Observer {
     private volatile PrecopyStatus rounds = PrecopyStatus.NONE;
     private volatile Optional<Reason> cancellation = Optional.empty();
     private volatile boolean isHurried;
+    private volatile long maxBytesWithoutRounds;
     private volatile long memoryBytes;
     private volatile long pauseBytes;
     private volatile long pauseBytesDone;
@@ -107,6 +108,15 @@ public final class MoveProgress implements Precopy.Observer {
     /** Returns whether memory was copied while the program ran. */
     boolean hasRounds() {
         return rounds.round() > 0;
+    }
+
+    /** Lets a single process of up to this size travel in the pause. */
+    public void skipRoundsUpTo(long bytes) {
+        maxBytesWithoutRounds = bytes;
+    }
+
+    long maxBytesWithoutRounds() {
+        return maxBytesWithoutRounds;
     }
 
     /** Ends the rounds. The remaining memory travels in the pause. */
