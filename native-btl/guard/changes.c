@@ -7,9 +7,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/sendfile.h>
 #include <unistd.h>
 
+#include "clones.h"
 #include "hard_links.h"
 #include "holders.h"
 #include "identity.h"
@@ -114,6 +116,20 @@ static void save_blocks(const struct target *target, struct file *file, off_t fi
 		close(fd);
 }
 
+/* A clone waits for the disk, which the pause of a checkpoint must not. It counts as a copy, as it does for quotas. */
+static void save_rest(const struct target *target, struct file *file, off_t first)
+{
+	off_t bytes = MIN(file->complete * BLOCK_BYTES, target->status.st_size) - first * BLOCK_BYTES;
+
+	if (file->blocks == NULL && !may_copy(target->path, bytes))
+		return;
+	if (file->blocks == NULL && running_calls_has_waiting() && clone_save(target, file->serial, first * BLOCK_BYTES, bytes))
+		copied += bytes;
+	else
+		save_blocks(target, file, first, file->complete);
+	file->complete = first;
+}
+
 static off_t blocks_for(int64_t bytes)
 {
 	return bytes / BLOCK_BYTES + (bytes % BLOCK_BYTES != 0);
@@ -178,12 +194,10 @@ void before_content(struct target *target, int64_t from, int64_t to, unsigned us
 	}
 	if (from < 0 || from >= to || has_blocks_from(file, from))
 		return;
-	if (blocks_for(to) < file->complete) {
+	if (blocks_for(to) < file->complete)
 		save_blocks(target, file, from / BLOCK_BYTES, blocks_for(to));
-	} else if (file->blocks != NULL || may_copy(target->path, file->old_size - from)) {
-		save_blocks(target, file, from / BLOCK_BYTES, file->complete);
-		file->complete = from / BLOCK_BYTES;
-	}
+	else
+		save_rest(target, file, from / BLOCK_BYTES);
 }
 
 static bool may_change_directory(const struct target *name)

@@ -56,6 +56,11 @@ void running_calls_begin(pid_t tid, long number)
 	remove_if(&calls[tid % BUCKETS], is_of_waiting_thread);
 }
 
+bool running_calls_has_waiting(void)
+{
+	return waiting_tid != 0;
+}
+
 void running_calls_count(int *counter)
 {
 	if (waiting_tid != 0)

@@ -5,10 +5,14 @@
 #ifndef FULCRUM_RUNNING_CALLS_H
 #define FULCRUM_RUNNING_CALLS_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 /* Notes the call that waits for the guard now. All earlier calls of its thread have returned. */
 void running_calls_begin(pid_t tid, long number);
+
+/* Returns false while the guard begins a log or checks the files. */
+bool running_calls_has_waiting(void);
 
 /* Raises a counter until the waiting call has returned. */
 void running_calls_count(int *counter);

@@ -27,7 +27,7 @@ struct head {
 	uint64_t serial;
 };
 
-static const char first_line[] = "fulcrum-undo 2\n";
+static const char first_line[] = "fulcrum-undo 3\n";
 static int file = -1;
 static int unsynced_parent = -1; /* the directory, until it has the name of the log on its disk */
 static bool is_dirty;

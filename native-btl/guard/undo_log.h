@@ -17,7 +17,8 @@ enum undo_kind {
 	UNDO_LINKED,
 	UNDO_UNLINKED,
 	UNDO_OBSERVED,
-	UNDO_SETTLED
+	UNDO_SETTLED,
+	UNDO_CLONED
 };
 
 /* Begins the log with a number in a directory. The earlier log gets no more records. */

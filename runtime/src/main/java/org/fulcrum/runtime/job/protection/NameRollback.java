@@ -60,7 +60,8 @@ final class NameRollback {
             case UNLINKED -> restoreName(log, record, Nr.LINK);
             case LINKED -> undoLink(log, record);
             case STATUS -> restoreMode(record);
-            case BYTES, OBSERVED, SETTLED -> throw new IllegalArgumentException(record.kind() + " concerns no name");
+            case BYTES, CLONED, OBSERVED, SETTLED ->
+                throw new IllegalArgumentException(record.kind() + " concerns no name");
         }
     }
 

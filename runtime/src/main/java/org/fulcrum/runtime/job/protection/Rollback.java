@@ -153,7 +153,12 @@ public final class Rollback implements AutoCloseable {
     private void undoRecord(long log, UndoRecord record) throws IOException {
         names.removeProbes(FileCalls.parent(record.path()));
         // Only the steps on contents can be repeated in any number. The mode of a directory may forbid earlier steps.
-        if (record.isOfContent()) {
+        if (record.kind() == UndoRecord.Kind.CLONED) {
+            ClonedBytes.forEach(agent, logDirectory + "/" + log + ".saved", record, bytes -> {
+                deadline.renew();
+                contents.undo(log, bytes);
+            });
+        } else if (record.isOfContent()) {
             contents.undo(log, record);
         } else {
             contents.finishFile();
@@ -161,7 +166,7 @@ public final class Rollback implements AutoCloseable {
             names.undo(log, record);
         }
         switch (record.kind()) {
-            case REMOVED, RENAMED, UNLINKED, BYTES -> noteCheckout(FileCalls.parent(record.path()));
+            case REMOVED, RENAMED, UNLINKED, BYTES, CLONED -> noteCheckout(FileCalls.parent(record.path()));
             default -> {}
         }
     }

@@ -24,7 +24,8 @@ import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /** Reads an undo log. Keeps only the positions of its records in memory. */
 final class UndoLog implements AutoCloseable {
-    private static final String FIRST_LINE = "fulcrum-undo 2\n";
+    private static final String FIRST_LINE = "fulcrum-undo 3\n";
+    private static final String FIRST_LINE_OF_VERSION_2 = "fulcrum-undo 2\n";
     private static final String FIRST_LINE_OF_VERSION_1 = "fulcrum-undo 1\n";
     private static final int HEAD_BYTES = 56;
     private static final int HEAD_BYTES_OF_VERSION_1 = 48;
@@ -48,7 +49,10 @@ final class UndoLog implements AutoCloseable {
         try {
             String first = new String(read(0, FIRST_LINE.length()), StandardCharsets.ISO_8859_1);
             headBytes = FIRST_LINE_OF_VERSION_1.startsWith(first) ? HEAD_BYTES_OF_VERSION_1 : HEAD_BYTES;
-            if (headBytes == HEAD_BYTES && !FIRST_LINE.startsWith(first) && first.charAt(0) != 0) {
+            if (headBytes == HEAD_BYTES
+                    && !FIRST_LINE.startsWith(first)
+                    && !FIRST_LINE_OF_VERSION_2.startsWith(first)
+                    && first.charAt(0) != 0) {
                 throw new JobRefused(
                         Obstacle.STORAGE, path + " is damaged, or has a version that this release cannot read");
             }

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param position the offset of the record in its log
  * @param mode the type and the permissions of the file before the call
- * @param number the size for {@code STATUS} and {@code OBSERVED}, and the offset for {@code BYTES}
+ * @param number the size for {@code STATUS} and {@code OBSERVED}, and the offset for {@code BYTES} and {@code CLONED}
  * @param serial identifies the file within its log, or the name for {@code CREATED} and {@code SETTLED}; 0 in version 1
  */
 record UndoRecord(
@@ -47,7 +47,14 @@ record UndoRecord(
         /** An {@link Observation}. It precedes all other records of its file. */
         OBSERVED,
         /** The log has observations of all files that the job has put under a name, and that still exist. */
-        SETTLED
+        SETTLED,
+        /** A part of the old content is in a saved file. The data is its name and its size, as two numbers. */
+        CLONED
+    }
+
+    /** Returns a record with some old bytes of the same file. */
+    UndoRecord asBytes(long offset, byte[] bytes) {
+        return new UndoRecord(position, Kind.BYTES, path, mode, inode, offset, modifiedNanos, serial, bytes);
     }
 
     String text() {
@@ -56,7 +63,7 @@ record UndoRecord(
 
     /** Returns whether the record concerns only the bytes or the status of a regular file. */
     boolean isOfContent() {
-        return kind == Kind.BYTES || kind == Kind.STATUS && (mode & S_IFMT) == S_IFREG;
+        return kind == Kind.BYTES || kind == Kind.CLONED || kind == Kind.STATUS && (mode & S_IFMT) == S_IFREG;
     }
 
     /** Returns whether a rollback must undo the record. */

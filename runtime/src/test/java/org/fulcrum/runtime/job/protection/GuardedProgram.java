@@ -172,6 +172,14 @@ final class GuardedProgram implements AutoCloseable {
         assertTrue(keeperId.awaitEnd(30_000) && guard.process().awaitEnd(30_000));
     }
 
+    /** Undoes all logs from one on, as on a local file system. */
+    void rollBack(long firstLog) throws IOException {
+        rollBack(
+                firstLog,
+                new Rollback.Options(Long.MAX_VALUE, _ -> false, false, false, Duration.ofMinutes(2)),
+                () -> {});
+    }
+
     /** Undoes all logs from one on. */
     RollbackNotes rollBack(long firstLog, Rollback.Options options, Rollback.Observer observer) throws IOException {
         try (UserAgent own = new UserAgent(Agent.start(programs), USER, 0);

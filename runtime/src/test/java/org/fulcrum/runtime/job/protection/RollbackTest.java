@@ -106,6 +106,25 @@ class RollbackTest {
         }
     }
 
+    /** Version 3 only adds clones. A large file on another file system than the log gets none. */
+    @Test
+    void logOfVersion2IsUndone(@TempDir Path base) throws IOException {
+        Path storage = Files.createTempDirectory(Path.of("/dev/shm"), "rollback");
+        try (GuardedProgram program = new GuardedProgram(base, storage)) {
+            program.run("write('large', 'old' * 2_000_000)");
+            SortedMap<String, String> expected = program.tree();
+            long first = program.checkpoint();
+            program.run("write('large', 'new'); write('new', '')");
+            program.crash();
+            Files.writeString(program.store.resolve("undo/" + first), "fulcrum-undo 2\n", StandardOpenOption.WRITE);
+
+            program.rollBack(first);
+            assertEquals(expected, program.tree());
+        } finally {
+            remove(storage);
+        }
+    }
+
     /** GlusterFS can bring an open file into this state without any call of the job. */
     @Test
     void openFileThatOnlyLooksDeletedStaysProtected(@TempDir Path base) throws IOException {

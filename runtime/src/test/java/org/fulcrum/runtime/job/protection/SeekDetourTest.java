@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.SortedMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class SeekDetourTest {
     private static final String READER = """
-            import ctypes, resource, select, struct, threading
+            import ctypes, resource, select, signal, struct, threading
             libc = changes.libc
             write('records', '0123456789'); records = os.open('records', os.O_RDONLY)
             def code(): return ctypes.string_at(ctypes.cast(libc.lseek, ctypes.c_void_p), 16)
@@ -54,9 +53,14 @@ class SeekDetourTest {
                 """);
     }
 
-    @Test
-    void otherThreadsDoNotNoticeTheChangeOfTheCode() throws IOException {
+    /** The guard traces a process only if it has a handler. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void otherThreadsDoNotNoticeTheChangeOfTheCode(boolean hasHandler) throws IOException {
+        program.run("signal.signal(signal.SIGINT, " + (hasHandler ? "print" : "signal.SIG_DFL") + ")");
+        program.guard.pauseTracing();
         program.checkpoint();
+        program.guard.resumeTracing();
         program.run("""
                 epoll, (source, sink), results = select.epoll(), os.pipe(), []
                 epoll.register(source, select.EPOLLIN)
@@ -66,6 +70,7 @@ class SeekDetourTest {
                 for seeker in [start(seek_until_detour) for _ in range(4)]: seeker.join()
                 os.write(sink, b'x'); waiter.join()
                 assert results == [None] * 4 + [1], results
+                assert ('TracerPid:\\t0' in read('/proc/self/status')) == (signal.getsignal(signal.SIGINT) != print)
                 """);
     }
 
@@ -86,8 +91,7 @@ class SeekDetourTest {
         program.crash();
         assertNotEquals(expected, program.tree());
 
-        program.rollBack(
-                first, new Rollback.Options(Long.MAX_VALUE, _ -> false, false, false, Duration.ofMinutes(1)), () -> {});
+        program.rollBack(first);
 
         assertEquals(expected, program.tree());
     }
