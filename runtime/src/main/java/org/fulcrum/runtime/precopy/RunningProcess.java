@@ -3,6 +3,7 @@ package org.fulcrum.runtime.precopy;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
+import org.fulcrum.runtime.linux.proc.ProcessMemoryFile;
 
 /** A process whose memory is copied while it runs. Thread-safe. */
 public interface RunningProcess {
@@ -20,5 +21,10 @@ public interface RunningProcess {
     /** Takes the processors from the process while {@code wait} runs. */
     default void delay(Runnable wait) throws IOException {
         whileStopped(_ -> wait.run());
+    }
+
+    /** Opens the memory of the process. */
+    default ProcessMemoryFile openMemory() {
+        return new ProcessMemoryFile(localPid());
     }
 }

@@ -82,7 +82,7 @@ final class TrackedMemory implements PageSelection.Selector, AutoCloseable {
 
     private static Optional<TrackedMemory> create(int id, RunningProcess process, StagedMemory.Calls calls) {
         int pid = process.localPid();
-        ProcessMemoryFile memory = new ProcessMemoryFile(pid);
+        ProcessMemoryFile memory = process.openMemory();
         try {
             WriteTracker tracker = KernelFeatures.has(KernelFeature.WRITE_PROTECTION)
                     ? new ProtectionTracker(pid, takeUserfault(pid, calls), TrackedMemory::isWorthTracking)

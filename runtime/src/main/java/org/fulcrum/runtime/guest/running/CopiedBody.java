@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.fulcrum.runtime.linux.body.Body;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.proc.ProcessMemoryFile;
 import org.fulcrum.runtime.precopy.RunningProcess;
 
 /**
@@ -62,5 +63,10 @@ public record CopiedBody(Body body, Session session) implements RunningProcess {
 
     private static char stateOf(int hostTid) {
         return ProcFs.state(hostTid).orElse('X');
+    }
+
+    @Override
+    public ProcessMemoryFile openMemory() {
+        return ProcessMemoryFile.ofBody(localPid());
     }
 }

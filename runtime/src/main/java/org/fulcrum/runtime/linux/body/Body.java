@@ -168,7 +168,7 @@ public final class Body implements AutoCloseable {
         return new StagedMemory(
                 localPid(),
                 (nr, arguments) -> tracer.call(() -> process.call(pid, nr, arguments)),
-                new ProcessMemoryFile(localPid()));
+                ProcessMemoryFile.ofBody(localPid()));
     }
 
     /** Builds the parts of the body that need no pause of the program. */
