@@ -79,6 +79,15 @@ static int spins(long rounds)
 	return 0;
 }
 
+/* Computes until the process has used this much CPU time. */
+static int burn(double seconds)
+{
+	while ((double)clock() < seconds * CLOCKS_PER_SEC)
+		for (volatile long i = 0; i < 2000000; i++)
+			;
+	return 0;
+}
+
 /* Prints seconds for a fixed number of cheap system calls. */
 static int syscalls(long rounds)
 {
@@ -450,6 +459,8 @@ int main(int argc, char **argv)
 		return spin(atol(a));
 	if (!strcmp(mode, "spins"))
 		return spins(atol(a));
+	if (!strcmp(mode, "burn"))
+		return burn(atof(a));
 	if (!strcmp(mode, "syscalls"))
 		return syscalls(atol(a));
 	if (!strcmp(mode, "cpu-time"))
@@ -468,5 +479,5 @@ int main(int argc, char **argv)
 		return sink(a, b, (size_t)n);
 	if (!strcmp(mode, "source"))
 		return source(a, b, (size_t)n);
-	errx(2, "usage: probe spin|spins N | syscalls N | cpu-time PID | call NAME FILE|DIRECTORY | reads FILE N | hold BYTES | echo|ping|sink|source HOST PORT [N]");
+	errx(2, "usage: probe spin|spins N | burn SECONDS | syscalls N | cpu-time PID | call NAME FILE|DIRECTORY | reads FILE N | hold BYTES | echo|ping|sink|source HOST PORT [N]");
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.fulcrum.bench.result.Measurement;
 
 /** The list of all benches. Most of them share one lab of two nodes. Benches of whole clusters start their own labs. */
 final class Benches {
@@ -48,7 +49,7 @@ final class Benches {
                     nodes -> ClusterBenches.join(nodes.effort())),
             new NamedBench(
                     "spread",
-                    "a job of long and short processes on six separate nodes (paper, Table 3); takes 8 minutes",
+                    "a job of long and short processes on six separate nodes (paper, Table 3); takes 15 minutes",
                     nodes -> ClusterBenches.spread(nodes.effort())),
             new NamedBench(
                     "pressure",
@@ -65,7 +66,7 @@ final class Benches {
                     nodes -> LargeLabBench.measure()),
             new NamedBench(
                     "jobs",
-                    "whole jobs: speed at a new home, the pause, and drains of small and of large jobs",
+                    "whole jobs: speed at a new home, and drains of small and of large jobs",
                     JobBench::measure),
             new NamedBench(
                     "job-files",
@@ -81,8 +82,12 @@ final class Benches {
                     nodes -> ImageBench.measure()),
             new NamedBench(
                     "protect",
-                    "protected jobs: their speed, the pause and the size of a checkpoint, and the restart",
+                    "protected jobs: the pause and the size of a checkpoint, and the restart",
                     nodes -> ProtectBench.measure()),
+            new NamedBench(
+                    "protect-work",
+                    "computing and file work in a protected job, between checkpoints",
+                    nodes -> new ProtectedWork(nodes.lab(), nodes.effort()).measure()),
             new NamedBench(
                     "live", "moves that copy the memory while the program runs; needs 17 GiB", LiveBench::measure),
             new NamedBench(
@@ -106,13 +111,9 @@ final class Benches {
                     "results of NetPIPE, hpcc and LAMMPS while all their ranks are moved",
                     nodes -> MpiAnswers.all()),
             new NamedBench(
-                    "mpi-away",
-                    "LAMMPS and GROMACS with 0 to 4 ranks on other nodes (paper, Table 1)",
-                    nodes -> MpiTables.away(nodes.effort())),
-            new NamedBench(
-                    "mpi-trips",
-                    "LAMMPS and GROMACS while one rank is moved to another node and back (paper, Table 2)",
-                    MpiTables::trips),
+                    "mpi-ranks",
+                    "migrations of busy ranks, with one rank per core (paper, Tables 1 and 2)",
+                    RankBench::measure),
             new NamedBench(
                     "mpi-pairs",
                     "latency and bandwidth between two ranks, compared with TCP and shared memory (paper, Fig. 1)",

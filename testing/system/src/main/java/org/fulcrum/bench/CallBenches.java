@@ -7,13 +7,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.bench.Alternation.Turn;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 
 /** Measures the system calls of programs that are away, in a lab of two nodes. Not thread-safe. */
 final class CallBenches {
-    private static final Goal BY_RUNTIME = Goal.atMost(2);
-    private static final Goal BY_DEPUTY = Goal.atMost(3);
     private static final String FILE = " /etc/hostname";
     private static final int PING_PORT = 6000;
     private static final int MANY_GUESTS = 64;
@@ -37,18 +36,18 @@ final class CallBenches {
     /** Compares the calls of one program on an idle machine with a TCP round trip between the same two nodes. */
     List<Measurement> alone() throws IOException, InterruptedException {
         return List.of(
-                time("forwarded read of a file", "read-file" + FILE, BY_RUNTIME),
-                time("forwarded read of a pipe", "read-pipe" + FILE, BY_RUNTIME),
-                time("forwarded write to a pipe", "write-pipe" + FILE, BY_RUNTIME),
-                time("forwarded poll of a pipe", "poll-pipe" + FILE, BY_RUNTIME),
-                time("poll that finds nothing", "poll-nothing" + FILE, Goal.atMost(1.5)),
-                time("forwarded getppid", "getppid" + FILE, BY_DEPUTY),
-                time("forwarded umask", "umask" + FILE, BY_DEPUTY),
-                time("forwarded stat", "stat" + FILE, BY_DEPUTY),
-                time("read of the next 4 KiB of a file", "read-in-order /tmp", Goal.atMost(0.7)));
+                time("forwarded read of a file", "read-file" + FILE),
+                time("forwarded read of a pipe", "read-pipe" + FILE),
+                time("forwarded write to a pipe", "write-pipe" + FILE),
+                time("forwarded poll of a pipe", "poll-pipe" + FILE),
+                time("poll that finds nothing", "poll-nothing" + FILE),
+                time("forwarded getppid", "getppid" + FILE),
+                time("forwarded umask", "umask" + FILE),
+                time("forwarded stat", "stat" + FILE),
+                time("read of the next 4 KiB of a file", "read-in-order /tmp"));
     }
 
-    private Measurement time(String name, String call, Goal goal) throws IOException, InterruptedException {
+    private Measurement time(String name, String call) throws IOException, InterruptedException {
         double[] forwarded = new double[effort.batches()];
         double[] roundTrip = new double[effort.batches()];
         try (Probe echo = Probe.unmanaged(lab, TARGET, "echo " + echoAddress);
@@ -70,7 +69,7 @@ final class CallBenches {
                 }
             }
         }
-        return Measurement.withBaseline(name, "µs", forwarded, "TCP round trip of 64 B", roundTrip, goal);
+        return Measurement.withBaseline(name, "µs", forwarded, "TCP round trip of 64 B", roundTrip);
     }
 
     /** Measures what calls cost the runtimes: on an idle machine, with all processors busy, and with many guests. */
@@ -82,8 +81,8 @@ final class CallBenches {
                 burners.add(Probe.unmanaged(lab, i % 2 == 0 ? HOME : TARGET, "spin " + Long.MAX_VALUE));
             }
             rows.addAll(cost("all processors busy", 1));
-            rows.add(time("all processors busy, read of a file", "read-file" + FILE, Goal.none()));
-            rows.add(time("all processors busy, stat", "stat" + FILE, Goal.none()));
+            rows.add(time("all processors busy, read of a file", "read-file" + FILE));
+            rows.add(time("all processors busy, stat", "stat" + FILE));
         } finally {
             burners.forEach(Probe::close);
         }
@@ -120,9 +119,9 @@ final class CallBenches {
             guests.forEach(Probe::close);
         }
         return List.of(
-                Measurement.withoutBaseline(situation + ", all reads", "calls/s", new Samples(perSecond), Goal.none()),
+                Measurement.withoutBaseline(situation + ", all reads", "calls/s", new Samples(perSecond)),
                 Measurement.withoutBaseline(
-                        situation + ", CPU of both runtimes per read", "µs", new Samples(cpuMicros), Goal.none()));
+                        situation + ", CPU of both runtimes per read", "µs", new Samples(cpuMicros)));
     }
 
     /** Measures a Python program that loads its libraries after it has moved. */
@@ -141,7 +140,6 @@ final class CallBenches {
             }
             turn.pass();
         }
-        return List.of(
-                Measurement.withBaseline("import numpy, scipy.linalg", "s", away, "at home", atHome, Goal.none()));
+        return List.of(Measurement.withBaseline("import numpy, scipy.linalg", "s", away, "at home", atHome));
     }
 }

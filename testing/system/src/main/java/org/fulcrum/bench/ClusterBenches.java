@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
@@ -34,7 +35,6 @@ final class ClusterBenches {
     /** Work of a short process, as a fraction of a long process's work. The value comes from the paper. */
     private static final double SHORT_WORK_RATIO = 0.2;
 
-    private static final long CALIBRATION_ROUNDS = 100_000_000;
     private static final Duration POLICY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final int PRESSURE_NODES = 3;
@@ -62,34 +62,28 @@ final class ClusterBenches {
                 "--automation",
                 "manual")) {
             Probe.install(lab);
-            long rounds = roundsFor(lab, effort.spreadSeconds());
-            double unmoved = spread(lab, rounds, 1);
+            RuntimeUsage.awaitWarmUp(lab);
+            double cpuSeconds = effort.spreadSeconds() * SPREAD_CPUS;
+            double unmoved = spread(lab, cpuSeconds, 1);
             setAutomation(lab, "full");
             for (int parts : effort.spreadParts()) {
                 rows.add(Measurement.withBaseline(
                         "uneven job, " + parts + " per core",
                         "s",
-                        new double[] {spread(lab, rounds, parts)},
+                        new double[] {spread(lab, cpuSeconds, parts)},
                         "optimal",
-                        new double[] {unmoved * (SHORT_WORK_RATIO + (1 - SHORT_WORK_RATIO) / parts)},
-                        Goal.atMost(1.05)));
+                        new double[] {unmoved * (SHORT_WORK_RATIO + (1 - SHORT_WORK_RATIO) / parts)}));
             }
         }
         return rows;
     }
 
-    /** Returns how many rounds of the probe program take this many seconds on one node. */
-    private static long roundsFor(Lab lab, int seconds) throws IOException {
-        String output = lab.exec(FIRST_NODE, "probe", "spin", String.valueOf(CALIBRATION_ROUNDS * 10))
-                .requireSuccess();
-        return (long) (CALIBRATION_ROUNDS * 10 * seconds / Double.parseDouble(output.strip()));
-    }
-
-    private static double spread(Lab lab, long rounds, int parts) throws IOException, InterruptedException {
+    /** The work is a fixed CPU time, so that the drift of the machine's speed cancels. */
+    private static double spread(Lab lab, double cpuSeconds, int parts) throws IOException, InterruptedException {
         try (Job job = new Job(lab)) {
             for (int node = 1; node <= SPREAD_NODES; node++) {
-                long nodeRounds = node == 1 ? rounds : (long) (rounds * SHORT_WORK_RATIO);
-                job.add("n" + node, parts, "probe spin " + nodeRounds / parts);
+                double nodeSeconds = node == 1 ? cpuSeconds : cpuSeconds * SHORT_WORK_RATIO;
+                job.add("n" + node, parts, "probe burn " + nodeSeconds / parts);
             }
             return job.run("");
         }
@@ -121,8 +115,7 @@ final class ClusterBenches {
                 moved[i] = runPressureJob(lab, effort.pressureVisits());
             }
         }
-        return List.of(Measurement.withBaseline(
-                "job short of memory, it moves", "s", moved, "it stays", unmoved, Goal.atMost(1 - 0.375)));
+        return List.of(Measurement.withBaseline("job short of memory, it moves", "s", moved, "it stays", unmoved));
     }
 
     private static double runPressureJob(Lab lab, long visits) throws IOException, InterruptedException {
@@ -167,8 +160,7 @@ final class ClusterBenches {
                 }
             }
         }
-        return List.of(Measurement.withoutBaseline(
-                "node that joins, until it has work", "s", new Samples(seconds), Goal.atMost(10)));
+        return List.of(Measurement.withoutBaseline("node that joins, until it has work", "s", new Samples(seconds)));
     }
 
     /** Waits until the first node reports that a process runs on {@code node}. */

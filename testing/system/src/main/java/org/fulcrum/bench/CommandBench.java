@@ -2,7 +2,7 @@ package org.fulcrum.bench;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
@@ -12,7 +12,6 @@ final class CommandBench {
     private static final List<String> COMMANDS =
             List.of("--version", "--help", "nodes", "nodes --json", "ps", "top --once", "policy");
     private static final String PLAIN_JVM = "/usr/lib/fulcrum/java/bin/java -jar /usr/lib/fulcrum/fulcrum-runtime.jar ";
-    private static final int GOAL_MILLIS = 300;
     private static final int ROUNDS = 11;
 
     private CommandBench() {}
@@ -38,11 +37,8 @@ final class CommandBench {
                     plain[i] = millis(lab, PLAIN_JVM + command);
                 }
                 rows.add(Measurement.withBaseline(
-                        "fulcrum " + command, "ms", installed, "java -jar without caches", plain, Goal.none()));
+                        "fulcrum " + command, "ms", installed, "java -jar without caches", plain));
             }
-            double slowest = rows.stream().mapToDouble(Measurement::value).max().orElseThrow();
-            rows.add(Measurement.withoutBaseline(
-                    "slowest of these commands", "ms", new Samples(slowest), Goal.atMost(GOAL_MILLIS)));
             return rows;
         }
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import org.fulcrum.bench.result.Samples;
 
 /** The values of one figure in two builds, with one pair of values per round. Not thread-safe. */
 final class ComparedFigure {

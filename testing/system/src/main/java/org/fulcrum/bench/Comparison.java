@@ -12,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.fulcrum.bench.Alternation.Turn;
 import org.fulcrum.bench.Benches.NamedBench;
+import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.fulcrum.bench.ComparedFigure.Verdict;
+import org.fulcrum.bench.result.Results;
+import org.fulcrum.bench.result.RunConditions;
 
 /** The result of {@code --against}, as a table for people and as JSON. */
 record ComparisonResults(OtherBuild other, List<ComparedFigure> figures, RunConditions conditions) {

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 
@@ -21,15 +22,15 @@ final class ConsoleBench {
     private static final String FIRST_MAP = "first-map";
     private static final int STARTS = 5;
 
-    private record Figure(String key, String name, String unit, Goal goal) {}
+    private record Figure(String key, String name, String unit) {}
 
     private static final List<Figure> FIGURES = List.of(
-            new Figure(FIRST_MAP, "from the empty window to the first map", "ms", Goal.atMost(2_000)),
-            new Figure("map-update", "update of the overview, on the JavaFX thread", "ms", Goal.atMost(16)),
-            new Figure("map-frames", "scrolling the map during updates", "frames/s", Goal.atLeast(50)),
-            new Figure("table-update", "update of the table, on the JavaFX thread", "ms", Goal.atMost(16)),
-            new Figure("table-frames", "scrolling the table during updates", "frames/s", Goal.atLeast(50)),
-            new Figure("heap", "peak of the heap", "MB", Goal.atMost(400)));
+            new Figure(FIRST_MAP, "from the empty window to the first map", "ms"),
+            new Figure("map-update", "update of the overview, on the JavaFX thread", "ms"),
+            new Figure("map-frames", "scrolling the map during updates", "frames/s"),
+            new Figure("table-update", "update of the table, on the JavaFX thread", "ms"),
+            new Figure("table-frames", "scrolling the table during updates", "frames/s"),
+            new Figure("heap", "peak of the heap", "MB"));
 
     private ConsoleBench() {}
 
@@ -53,13 +54,9 @@ final class ConsoleBench {
             rows.add(Measurement.withoutBaseline(
                     "1,000 nodes, 20,000 programs: " + figure.name(),
                     figure.unit(),
-                    Objects.requireNonNull(large.get(figure.key())),
-                    figure.goal()));
+                    Objects.requireNonNull(large.get(figure.key()))));
             rows.add(Measurement.withoutBaseline(
-                    "the same with " + BASELINE,
-                    figure.unit(),
-                    Objects.requireNonNull(small.get(figure.key())),
-                    Goal.none()));
+                    "the same with " + BASELINE, figure.unit(), Objects.requireNonNull(small.get(figure.key()))));
         }
         return rows;
     }

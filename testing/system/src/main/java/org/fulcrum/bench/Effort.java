@@ -15,7 +15,7 @@ import java.util.List;
  * @param joins number of times that a node joins the cluster
  * @param spreadSeconds duration of the long processes in the uneven job, in seconds
  * @param spreadParts number of smaller processes into which each process of the uneven job is divided; one entry per
- *     run, and the first entry is 1
+ *     run
  * @param pressureRuns number of pairs of runs of the job that needs too much memory
  * @param pressureVisits number of memory accesses by each process of that job
  * @param mpiMoves number of moves of ranks that exchange messages
@@ -42,13 +42,11 @@ record Effort(
         int sweepRounds) {
     /** Repetitions for results that are published. */
     static final Effort FULL =
-            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 120, List.of(1, 2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 5);
+            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 280, List.of(2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 5);
 
     /** Repetitions for quick checks during development. */
-    static final Effort QUICK =
-            new Effort(12, 3, 2, 1024, 10, 0, 5, 2, 60, List.of(1, 2, 6), 1, 1_000_000, 50, 20, 1, 1);
+    static final Effort QUICK = new Effort(12, 3, 2, 1024, 10, 0, 5, 2, 60, List.of(2, 6), 1, 1_000_000, 50, 20, 1, 1);
 
     /** Repetitions within one round of a comparison of two builds. */
-    static final Effort COMPARISON =
-            new Effort(4, 3, 3, 256, 10, 0, 2, 1, 60, List.of(1, 6), 1, 1_000_000, 50, 20, 1, 1);
+    static final Effort COMPARISON = new Effort(4, 3, 3, 256, 10, 0, 2, 1, 60, List.of(6), 1, 1_000_000, 50, 20, 1, 1);
 }

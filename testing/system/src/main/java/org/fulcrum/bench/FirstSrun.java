@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 
 /** Measures the first srun of a batch job with a job network. This srun also starts the job's inner Slurm. */
@@ -45,8 +46,8 @@ final class FirstSrun {
                 .mapToDouble(i -> with[i] - without[i])
                 .toArray();
         return List.of(
-                Measurement.withBaseline("first srun on two nodes", "s", with, "no job network", without, Goal.none()),
-                Measurement.withoutBaseline("added time of the first srun", "s", new Samples(added), Goal.atMost(2)));
+                Measurement.withBaseline("first srun on two nodes", "s", with, "no job network", without),
+                Measurement.withoutBaseline("added time of the first srun", "s", new Samples(added)));
     }
 
     private static double seconds(Lab lab, Path directory, boolean hasNetwork) throws IOException {

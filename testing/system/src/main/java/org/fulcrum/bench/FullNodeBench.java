@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Crowd;
 import org.fulcrum.lab.Lab;
 
@@ -13,10 +14,6 @@ import org.fulcrum.lab.Lab;
 final class FullNodeBench {
     private static final int FEW = 256;
     private static final int MANY = 1024;
-    private static final double MAX_DRAIN_SECONDS = 60;
-
-    /** Max ratio of two figures per program that still counts as linear growth. */
-    private static final double MAX_GROWTH = 1.2;
 
     /** Time for the runtimes to free the buffers and the garbage of the moves. */
     private static final Duration SETTLING = Duration.ofSeconds(35);
@@ -25,8 +22,8 @@ final class FullNodeBench {
 
     private FullNodeBench() {}
 
-    /** One figure for the whole crowd, and its goal. */
-    private record Figure(String name, String unit, double value, Goal goal) {}
+    /** One figure for the whole crowd. */
+    private record Figure(String name, String unit, double value) {}
 
     static List<Measurement> measure() throws IOException, InterruptedException {
         List<Figure> few = measure(FEW);
@@ -40,15 +37,14 @@ final class FullNodeBench {
                     many.get(i).unit(),
                     new double[] {many.get(i).value()},
                     "four times the figure for " + FEW,
-                    new double[] {few.get(i).value() * MANY / FEW},
-                    Goal.atMost(MAX_GROWTH)));
+                    new double[] {few.get(i).value() * MANY / FEW}));
         }
         return rows;
     }
 
     private static Measurement row(Figure figure, int programs) {
         String name = String.format(Locale.ROOT, "%s, %,d programs", figure.name(), programs);
-        return Measurement.withoutBaseline(name, figure.unit(), new Samples(figure.value()), figure.goal());
+        return Measurement.withoutBaseline(name, figure.unit(), new Samples(figure.value()));
     }
 
     private static List<Figure> measure(int programs) throws IOException, InterruptedException {
@@ -59,23 +55,19 @@ final class FullNodeBench {
             double homeBytes = home.residentBytes();
             double hostBytes = host.residentBytes();
             try (Crowd crowd = new Crowd(lab, programs)) {
-                Goal drainGoal = programs == FEW ? Goal.atMost(MAX_DRAIN_SECONDS) : Goal.none();
-                Goal memoryGoal = Goal.atMost(programs);
                 List<Figure> figures = new ArrayList<>();
                 figures.add(new Figure(
-                        "drain of the home node", "s", crowd.drain("n1").toMillis() / 1e3, drainGoal));
+                        "drain of the home node", "s", crowd.drain("n1").toMillis() / 1e3));
                 Thread.sleep(SETTLING);
                 RuntimeUsage.Period ofHome = home.fromNow();
                 RuntimeUsage.Period ofHost = host.fromNow();
                 Thread.sleep(REST);
-                figures.add(new Figure("host at rest, CPU", "% of a core", ofHost.percentOfCore(), Goal.none()));
-                figures.add(new Figure("home node at rest, CPU", "% of a core", ofHome.percentOfCore(), Goal.none()));
+                figures.add(new Figure("host at rest, CPU", "% of a core", ofHost.percentOfCore()));
+                figures.add(new Figure("home node at rest, CPU", "% of a core", ofHome.percentOfCore()));
+                figures.add(new Figure("host, added memory", "MB", (host.residentBytes() - hostBytes) / 1e6));
+                figures.add(new Figure("home node, added memory", "MB", (home.residentBytes() - homeBytes) / 1e6));
                 figures.add(
-                        new Figure("host, added memory", "MB", (host.residentBytes() - hostBytes) / 1e6, memoryGoal));
-                figures.add(new Figure(
-                        "home node, added memory", "MB", (home.residentBytes() - homeBytes) / 1e6, memoryGoal));
-                figures.add(
-                        new Figure("drain of the host", "s", crowd.drain("n2").toMillis() / 1e3, drainGoal));
+                        new Figure("drain of the host", "s", crowd.drain("n2").toMillis() / 1e3));
                 crowd.finish();
                 return figures;
             }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.runtime.linux.proc.KernelText;
@@ -105,15 +105,9 @@ final class ImageBench {
         lab.fulcrum("n1", "kill", id).requireSuccess();
         int unusedStatus = lab.fulcrum("n1", "wait", id).status();
         return List.of(
+                Measurement.withBaseline("hibernation of 1 GiB", "s", times[0], "dd with fsync", times[1]),
                 Measurement.withBaseline(
-                        "hibernation of 1 GiB", "s", times[0], "dd with fsync", times[1], Goal.atMost(1.2)),
-                Measurement.withBaseline(
-                        "resume of 1 GiB",
-                        "s",
-                        times[2],
-                        "reading it into fresh memory, uncached",
-                        times[3],
-                        Goal.atMost(1.3)));
+                        "resume of 1 GiB", "s", times[2], "reading it into fresh memory, uncached", times[3]));
     }
 
     /** Returns the memory of the job's processes. A shared page counts once. */
@@ -143,14 +137,8 @@ final class ImageBench {
         };
         double[] after = {megabytes()};
         return List.of(
+                Measurement.withBaseline("pool of 8 workers on 1 GiB, sent", "MB", sent, "its memory before", before),
                 Measurement.withBaseline(
-                        "pool of 8 workers on 1 GiB, sent", "MB", sent, "its memory before", before, Goal.atMost(1.1)),
-                Measurement.withBaseline(
-                        "pool of 8 workers on 1 GiB, memory afterwards",
-                        "MB",
-                        after,
-                        "its memory before",
-                        before,
-                        Goal.atMost(1.1)));
+                        "pool of 8 workers on 1 GiB, memory afterwards", "MB", after, "its memory before", before));
     }
 }

@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 
@@ -18,7 +19,7 @@ final class JobBench {
     private static final String OLD_RELEASE = "0.2";
     private static final int SAMPLES = 9;
 
-    /** Many short samples, because the speed of a shared machine changes by more than the goal of 2 %. */
+    /** Many short samples, because the speed of a shared machine changes by more than the measured difference. */
     private static final int SPEED_SAMPLES = 101;
 
     private static final int DRAINED_JOBS = 64;
@@ -48,23 +49,18 @@ final class JobBench {
             JobBench own = afterWarmUp(lab);
             JobBench old = afterWarmUp(oldLab);
             return List.of(
-                    own.pauseBeside(old, "one process", 1, 1),
-                    own.pauseBeside(old, "8 small processes", 8, 1),
-                    own.pauseBeside(old, "128 small processes", 128, 0.25));
+                    own.pauseBeside(old, "one process", 1),
+                    own.pauseBeside(old, "8 small processes", 8),
+                    own.pauseBeside(old, "128 small processes", 128));
         }
     }
 
-    private Measurement pauseBeside(JobBench old, String size, int processes, double maxRatio) throws IOException {
+    private Measurement pauseBeside(JobBench old, String size, int processes) throws IOException {
         String name = "of" + processes;
         double[][] millis =
                 pausesInTurns(lab, id(start("n2", name, processes)), old.lab, old.id(old.start("n2", name, processes)));
         return Measurement.withBaseline(
-                "pause of a job of " + size,
-                "ms",
-                millis[0],
-                "release " + OLD_RELEASE,
-                millis[1],
-                Goal.atMost(maxRatio));
+                "pause of a job of " + size, "ms", millis[0], "release " + OLD_RELEASE, millis[1]);
     }
 
     static List<Measurement> files(NodeBenches nodes) throws IOException, InterruptedException {
@@ -77,8 +73,6 @@ final class JobBench {
         try (Lab lab = Lab.up("bench-jobs", 3)) {
             JobBench bench = afterWarmUp(lab);
             List<Measurement> rows = new ArrayList<>(bench.speeds());
-            rows.add(bench.pause());
-
             rows.add(bench.drainOfLargeJobs(nodes));
             rows.add(bench.drain());
             return rows;
@@ -147,20 +141,9 @@ final class JobBench {
                 baseline[i] = seconds(unmoved, task.getValue());
             }
             rows.add(Measurement.withBaseline(
-                    "job at a new home, " + task.getKey(), "s", values, "never moved", baseline, Goal.atMost(1.02)));
+                    "job at a new home, " + task.getKey(), "s", values, "never moved", baseline));
         }
         return rows;
-    }
-
-    private Measurement pause() throws IOException {
-        double[][] millis = pausesInTurns(lab, id(start("n2", "eight", 8)), lab, id(start("n2", "one", 1)));
-        return Measurement.withBaseline(
-                "pause of a job of 8 small processes",
-                "ms",
-                millis[0],
-                "a job of one process",
-                millis[1],
-                Goal.atMost(4));
     }
 
     /** Moves two jobs from n2 to n3 and back, in turns. */
@@ -204,8 +187,7 @@ final class JobBench {
                     "ms",
                     values,
                     "one TCP stream into fresh memory",
-                    baseline,
-                    Goal.atMost(0.1)));
+                    baseline));
         }
         return rows;
     }
@@ -227,12 +209,7 @@ final class JobBench {
             workers.forEach(worker -> lab.fulcrum("n1", "kill", id(worker)).requireSuccess());
         }
         return Measurement.withBaseline(
-                "drain of 4 jobs with 1 GiB each",
-                "MB/s",
-                values,
-                "one TCP stream into fresh memory",
-                baseline,
-                Goal.atLeast(0.8));
+                "drain of 4 jobs with 1 GiB each", "MB/s", values, "one TCP stream into fresh memory", baseline);
     }
 
     private Measurement drain() throws IOException {
@@ -246,8 +223,7 @@ final class JobBench {
             lab.exec("n2", "env", "-C", worker.toString(), "sh", "-c", "echo >ask; cat answer")
                     .requireSuccess();
         }
-        return Measurement.withoutBaseline(
-                "drain of 64 jobs with 4 small processes each", "s", new Samples(seconds), Goal.atMost(90));
+        return Measurement.withoutBaseline("drain of 64 jobs with 4 small processes each", "s", new Samples(seconds));
     }
 
     private double drainSeconds() {

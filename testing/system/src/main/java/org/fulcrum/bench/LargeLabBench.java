@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Results;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
@@ -140,6 +142,6 @@ final class LargeLabBench {
     }
 
     private static Measurement row(String name, String unit, double value) {
-        return Measurement.withoutBaseline(name, unit, new Samples(value), Goal.none());
+        return Measurement.withoutBaseline(name, unit, new Samples(value));
     }
 }

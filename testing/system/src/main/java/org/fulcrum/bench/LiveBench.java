@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
@@ -138,11 +139,11 @@ final class LiveBench {
         }
         double[] twice =
                 IntStream.range(0, 2 * samples).mapToDouble(i -> stream[i / 2]).toArray();
-        add("pause, 1 GiB that changes at 100 MB/s", changing, Trip::pause, STREAM, twice, Goal.atMost(0.06));
-        add("pause, 1 GiB at rest", resting, Trip::pause, STREAM, twice, Goal.atMost(0.025));
-        add("pause, job of 4 processes with 1 GiB, changing", jobs, Trip::pause, STREAM, stream, Goal.atMost(0.1));
-        add("the same in shared memory", List.of(moveJob(" shared")), Trip::pause, STREAM, stream, Goal.none());
-        add("total time, 1 GiB changing", changing, Trip::total, STREAM, twice, Goal.atMost(1.5));
+        add("pause, 1 GiB that changes at 100 MB/s", changing, Trip::pause, STREAM, twice);
+        add("pause, 1 GiB at rest", resting, Trip::pause, STREAM, twice);
+        add("pause, job of 4 processes with 1 GiB, changing", jobs, Trip::pause, STREAM, stream);
+        add("the same in shared memory", List.of(moveJob(" shared")), Trip::pause, STREAM, stream);
+        add("total time, 1 GiB changing", changing, Trip::total, STREAM, twice);
     }
 
     private Trip moveJob(String option) throws IOException {
@@ -154,14 +155,9 @@ final class LiveBench {
     }
 
     private void add(
-            String name,
-            List<Trip> trips,
-            ToDoubleFunction<Trip> figure,
-            String baselineName,
-            double[] baseline,
-            Goal goal) {
+            String name, List<Trip> trips, ToDoubleFunction<Trip> figure, String baselineName, double[] baseline) {
         rows.add(Measurement.withBaseline(
-                name, "ms", trips.stream().mapToDouble(figure).toArray(), baselineName, baseline, goal));
+                name, "ms", trips.stream().mapToDouble(figure).toArray(), baselineName, baseline));
     }
 
     private List<Trip> trips(String arguments, int count) throws IOException {
@@ -179,13 +175,7 @@ final class LiveBench {
         double[] small = trips(MEBIBYTES + " 0" + option, count).stream()
                 .mapToDouble(Trip::pause)
                 .toArray();
-        add(
-                "pause, 8 GiB at rest" + name,
-                trips(LARGE_MEBIBYTES + " 0" + option, count),
-                Trip::pause,
-                "1 GiB",
-                small,
-                Goal.atMost(2));
+        add("pause, 8 GiB at rest" + name, trips(LARGE_MEBIBYTES + " 0" + option, count), Trip::pause, "1 GiB", small);
     }
 
     /** Gives the program the first processor, and both runtimes the others. */
@@ -207,10 +197,7 @@ final class LiveBench {
             setProcessorsOfRuntimes("0-" + last);
         }
         rows.add(Measurement.withoutBaseline(
-                "speed during the move, with a free processor",
-                "of its normal speed",
-                new Samples(ratios),
-                Goal.atLeast(0.8)));
+                "speed during the move, with a free processor", "of its normal speed", new Samples(ratios)));
     }
 
     private void setProcessorsOfRuntimes(String processors) {
@@ -232,17 +219,15 @@ final class LiveBench {
         rows.add(Measurement.withoutBaseline(
                 "estimated pause within a factor of 2",
                 "of " + estimateRatios.size() + " moves",
-                new Samples(close / (double) estimateRatios.size()),
-                Goal.atLeast(0.9)));
+                new Samples(close / (double) estimateRatios.size())));
     }
 
     private void smallPrograms() throws IOException, InterruptedException {
         nodes.passTurn();
-        rows.add(Measurement.withoutBaseline(
-                "pause of a small program", "ms", new Samples(pauses(lab, "0 0")), Goal.none()));
+        rows.add(Measurement.withoutBaseline("pause of a small program", "ms", new Samples(pauses(lab, "0 0"))));
         nodes.passTurn();
         rows.add(Measurement.withoutBaseline(
-                "pause with 256 threads", "ms", new Samples(pauses(lab, "0 0 threads=256")), Goal.none()));
+                "pause with 256 threads", "ms", new Samples(pauses(lab, "0 0 threads=256"))));
     }
 
     private void comparedWithOldRelease() throws IOException, InterruptedException {
@@ -250,9 +235,9 @@ final class LiveBench {
         try (Lab old = Checkout.withProduct(checkout, () -> Lab.up("bench-old", 2))) {
             RuntimeUsage.awaitWarmUp(old);
             Programs.compile(LabNode.of(old, HOME), "writer");
-            compare("pause of a small program", old, each -> pauses(each, "0 0"), 0.25);
-            compare("pause with 256 threads", old, each -> pauses(each, "0 0 threads=256"), 0.2);
-            compare("pause of a rank of a busy MPI job", old, this::pausesOfRank, 0.3);
+            compare("pause of a small program", old, each -> pauses(each, "0 0"));
+            compare("pause with 256 threads", old, each -> pauses(each, "0 0 threads=256"));
+            compare("pause of a rank of a busy MPI job", old, this::pausesOfRank);
         }
     }
 
@@ -260,9 +245,8 @@ final class LiveBench {
         double[] in(Lab lab) throws IOException, InterruptedException;
     }
 
-    private void compare(String name, Lab old, Pauses pauses, double goal) throws IOException, InterruptedException {
-        rows.add(Measurement.withBaseline(
-                name, "ms", pauses.in(lab), "release " + OLD_RELEASE, pauses.in(old), Goal.atMost(goal)));
+    private void compare(String name, Lab old, Pauses pauses) throws IOException, InterruptedException {
+        rows.add(Measurement.withBaseline(name, "ms", pauses.in(lab), "release " + OLD_RELEASE, pauses.in(old)));
     }
 
     private double[] pauses(Lab each, String arguments) throws IOException {

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.MpiJob;
 import org.fulcrum.lab.MpiPrograms;
@@ -50,20 +51,17 @@ final class MpiAnswers {
         program.requireEqual(program.awaitResults(lab, job), unmovedResults);
         double movedSeconds = (System.nanoTime() - start) / 1e9;
 
+        if (fewestMoves(job, ranks) < MIN_MOVES) {
+            throw new IOException(program.name() + " has ended before each rank had " + MIN_MOVES + " moves");
+        }
         String name = program.name() + ", " + ranks + " ranks";
         return List.of(
                 Measurement.withoutBaseline(
-                        name + ", moves of each, at least",
-                        "times",
-                        new Samples(fewestMoves(job, ranks)),
-                        Goal.atLeast(MIN_MOVES)),
+                        name + ", moves of each, at least", "times", new Samples(fewestMoves(job, ranks))),
                 Measurement.withBaseline(
-                        name + ", right answer after",
-                        "s",
-                        new double[] {movedSeconds},
-                        "not moved",
-                        new double[] {unmovedSeconds},
-                        Goal.none()));
+                        name + ", right answer after", "s", new double[] {movedSeconds}, "not moved", new double[] {
+                            unmovedSeconds
+                        }));
     }
 
     /** Returns the number of moves of the rank that was moved the fewest times. */

@@ -29,21 +29,7 @@ record MpiApplication(String name, List<String> words, Pattern resultPattern, Pa
             "hpcc", List.of("hpcc"), Pattern.compile("(PASSED|Success=1)"), Pattern.compile("FAILED|Success=0"));
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    private static final String LAST_POSITIONS = "end.gro";
-
-    /** Files in which the programs store results. */
-    private static final List<String> RESULT_FILES = List.of("hpccoutf.txt", LAST_POSITIONS);
-
-    /**
-     * Fills a box with 5,724 molecules of water. Its edge is a multiple of that of the sample, so no molecules overlap.
-     */
-    private static final String WATER = """
-printf '%s\\n' 'dt = 0.002' 'coulombtype = PME' 'gen-vel = yes' 'gen-seed = 1' >water.mdp
-printf '#include "oplsaa.ff/%s.itp"\\n' forcefield spce >water.top
-printf '%s\\n' '[ system ]' water '[ molecules ]' >>water.top
-gmx solvate -cs spc216.gro -box 5.58618 -o water.gro -p water.top
-gmx grompp -f water.mdp -c water.gro -p water.top -o water.tpr
-""";
+    private static final String HPCC_RESULTS = "hpccoutf.txt";
 
     /** Melts a crystal with this number of cells per edge. Each cell has four atoms. */
     static MpiApplication lammps(int cells, int steps) {
@@ -56,34 +42,13 @@ gmx grompp -f water.mdp -c water.gro -p water.top -o water.tpr
                 Pattern.compile("ERROR"));
     }
 
-    /**
-     * Simulates the water of {@link #prepareWater}. The results are the positions and speeds of each hundredth
-     * molecule.
-     */
-    static MpiApplication gromacs(int steps) {
-        return new MpiApplication(
-                "GROMACS",
-                List.of("gmx_mpi -nobackup mdrun -deffnm water -reprod -ntomp 1 -pin off -npme 0 -c %s -nsteps %d"
-                        .formatted(LAST_POSITIONS, steps)
-                        .split(" ")),
-                Pattern.compile("(?m)^( *\\d+00SOL.*)$"),
-                Pattern.compile("Fatal error"));
-    }
-
     static Path directory(Lab lab) {
         return lab.stateDirectory().resolve("mpi");
     }
 
-    static void prepareWater(Lab lab) {
-        lab.exec("n1", "env", "-C", directory(lab).toString(), "sh", "-ec", WATER)
-                .requireSuccess();
-    }
-
     /** Starts a rank on each slot of the hosts. */
     MpiJob start(Lab lab, String hosts) throws IOException {
-        for (String file : RESULT_FILES) {
-            Files.deleteIfExists(directory(lab).resolve(file));
-        }
+        Files.deleteIfExists(directory(lab).resolve(HPCC_RESULTS));
         List<String> arguments =
                 new ArrayList<>(List.of("--host", hosts, "-wdir", directory(lab).toString()));
         arguments.addAll(words);
@@ -96,10 +61,8 @@ gmx grompp -f water.mdp -c water.gro -p water.top -o water.tpr
     List<String> awaitResults(Lab lab, MpiJob job) throws IOException {
         CommandResult ended = job.end();
         StringBuilder output = new StringBuilder(ended.text()).append(ended.errors());
-        for (String name : RESULT_FILES) {
-            Path file = directory(lab).resolve(name);
-            output.append(Files.exists(file) ? Files.readString(file) : "");
-        }
+        Path file = directory(lab).resolve(HPCC_RESULTS);
+        output.append(Files.exists(file) ? Files.readString(file) : "");
         List<String> results = resultsIn(output);
         if (ended.status() != 0
                 || results.isEmpty()

@@ -7,7 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Mpi;
 
@@ -42,20 +42,17 @@ final class MpiKinds {
     }
 
     private Stream<Measurement> rows(Mpi mpi) {
-        boolean usesDicom = mpi == Mpi.OPEN_MPI_5;
         return Stream.of(
-                row(mpi, "latency", "µs", 0, PingPong.LATENCY, usesDicom ? Goal.atMost(1.1) : Goal.none()),
-                row(mpi, "bandwidth", "MB/s", 1, PingPong.BANDWIDTH, usesDicom ? Goal.atLeast(0.9) : Goal.none()));
+                row(mpi, "latency", "µs", 0, PingPong.LATENCY), row(mpi, "bandwidth", "MB/s", 1, PingPong.BANDWIDTH));
     }
 
-    private Measurement row(Mpi mpi, String figure, String unit, int size, String field, Goal goal) {
+    private Measurement row(Mpi mpi, String figure, String unit, int size, String field) {
         return Measurement.withBaseline(
                 mpi + ": " + figure + " on two other nodes, " + MpiPairs.bytes(SIZES.get(size)),
                 unit,
                 values(mpi, size, field),
                 Mpi.OPEN_MPI_4.toString(),
-                values(Mpi.OPEN_MPI_4, size, field),
-                goal);
+                values(Mpi.OPEN_MPI_4, size, field));
     }
 
     private double[] values(Mpi mpi, int size, String field) {

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 
 /** Measures MPI jobs with a job network. Each job has two ranks, which start on n1 and n2. */
@@ -105,15 +106,9 @@ final class MpiNodes {
         }
         String name = "LAMMPS on two nodes in a job network, ";
         return List.of(
+                Measurement.withBaseline(name + "time steps", "s", loopSeconds[0], WITHOUT_FULCRUM, loopSeconds[1]),
                 Measurement.withBaseline(
-                        name + "time steps", "s", loopSeconds[0], WITHOUT_FULCRUM, loopSeconds[1], Goal.atMost(1.02)),
-                Measurement.withBaseline(
-                        name + "with start and end",
-                        "s",
-                        totalSeconds[0],
-                        WITHOUT_FULCRUM,
-                        totalSeconds[1],
-                        Goal.none()));
+                        name + "with start and end", "s", totalSeconds[0], WITHOUT_FULCRUM, totalSeconds[1]));
     }
 
     private List<Measurement> tcp() throws IOException {
@@ -125,14 +120,13 @@ final class MpiNodes {
             nodes.add(PingPong.parse(runWithoutFulcrum(program)));
         }
         return List.of(
-                latency("TCP", parts, nodes, Goal.atMost(1.4)),
+                latency("TCP", parts, nodes),
                 Measurement.withBaseline(
                         "TCP between parts, bandwidth, " + MpiPairs.bytes(SIZES.getLast()),
                         "MB/s",
                         values(parts, 1, BANDWIDTH),
                         "between nodes",
-                        values(nodes, 1, BANDWIDTH),
-                        Goal.atLeast(0.7)));
+                        values(nodes, 1, BANDWIDTH)));
     }
 
     private Measurement dicom() throws IOException, InterruptedException {
@@ -143,18 +137,16 @@ final class MpiNodes {
             parts.add(PingPong.parse(awaitOutput(start(join(launcher, PLACEMENT, pingPong.command())))));
             nodes.add(pingPong.run("dicom", NODES, List.of()));
         }
-        return latency("DiCOM", parts, nodes, Goal.atMost(1.1));
+        return latency("DiCOM", parts, nodes);
     }
 
-    private static Measurement latency(
-            String transport, List<List<JsonObject>> parts, List<List<JsonObject>> nodes, Goal goal) {
+    private static Measurement latency(String transport, List<List<JsonObject>> parts, List<List<JsonObject>> nodes) {
         return Measurement.withBaseline(
                 transport + " between parts, latency, " + MpiPairs.bytes(SIZES.getFirst()),
                 "µs",
                 values(parts, 0, LATENCY),
                 "between nodes",
-                values(nodes, 0, LATENCY),
-                goal);
+                values(nodes, 0, LATENCY));
     }
 
     private static double[] values(List<List<JsonObject>> rounds, int sizeIndex, String field) {
@@ -180,14 +172,13 @@ final class MpiNodes {
         }
         String part = "a part with " + MpiPairs.bytes((long) effort.bigMoveMib() << 20);
         return List.of(
-                Measurement.withoutBaseline("pause of " + part, "ms", new Samples(pauses), Goal.none()),
+                Measurement.withoutBaseline("pause of " + part, "ms", new Samples(pauses)),
                 Measurement.withBaseline(
                         "longest wait of another rank while " + part + " moves",
                         "ms",
                         waits,
                         "twice the pause plus 1 s",
-                        Arrays.stream(pauses).map(pause -> 2 * pause + 1000).toArray(),
-                        Goal.atMost(1)));
+                        Arrays.stream(pauses).map(pause -> 2 * pause + 1000).toArray()));
     }
 
     private void awaitReady(Process job) throws IOException, InterruptedException {

@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.Lab;
 
 /**
@@ -53,54 +53,22 @@ final class MpiPairs {
 
     private List<Measurement> rows() {
         List<Measurement> rows = new ArrayList<>();
-        List<Measurement> latencies = compare(
-                "on two nodes",
-                LATENCY,
-                RankPair.DICOM_TWO_NODES,
-                "TCP by the home",
-                RankPair.TCP_VIA_HOME,
-                Goal.none());
-        List<Measurement> bandwidths = compare(
-                "on two nodes",
-                BANDWIDTH,
-                RankPair.DICOM_TWO_NODES,
-                "TCP by the home",
-                RankPair.TCP_VIA_HOME,
-                Goal.none());
+        List<Measurement> latencies =
+                compare("on two nodes", LATENCY, RankPair.DICOM_TWO_NODES, "TCP by the home", RankPair.TCP_VIA_HOME);
+        List<Measurement> bandwidths =
+                compare("on two nodes", BANDWIDTH, RankPair.DICOM_TWO_NODES, "TCP by the home", RankPair.TCP_VIA_HOME);
         Comparator<Measurement> byRatio =
-                Comparator.comparingDouble(m -> m.goalSamples().median());
+                Comparator.comparingDouble(m -> m.samples().median());
         rows.addAll(latencies);
-        rows.add(largestGain(latencies.stream().min(byRatio).orElseThrow(), Goal.atMost(1 / 7.5)));
+        rows.add(largestGain(latencies.stream().min(byRatio).orElseThrow()));
         rows.addAll(bandwidths);
-        rows.add(largestGain(bandwidths.stream().max(byRatio).orElseThrow(), Goal.atLeast(2.3)));
-        rows.addAll(compare(
-                "on two nodes",
-                LATENCY,
-                RankPair.DICOM_TWO_NODES,
-                "TCP, not moved",
-                RankPair.TCP_DIRECT,
-                Goal.atMost(1.5)));
-        rows.addAll(compare(
-                "on two nodes",
-                BANDWIDTH,
-                RankPair.DICOM_TWO_NODES,
-                "TCP, not moved",
-                RankPair.TCP_DIRECT,
-                Goal.atLeast(0.9)));
-        rows.addAll(compare(
-                "away on one node",
-                LATENCY,
-                RankPair.DICOM_ONE_NODE,
-                "vader, not moved",
-                RankPair.VADER,
-                Goal.atMost(2)));
-        rows.addAll(compare(
-                "away on one node",
-                BANDWIDTH,
-                RankPair.DICOM_ONE_NODE,
-                "vader, not moved",
-                RankPair.VADER,
-                Goal.atLeast(0.9)));
+        rows.add(largestGain(bandwidths.stream().max(byRatio).orElseThrow()));
+        rows.addAll(compare("on two nodes", LATENCY, RankPair.DICOM_TWO_NODES, "TCP, not moved", RankPair.TCP_DIRECT));
+        rows.addAll(
+                compare("on two nodes", BANDWIDTH, RankPair.DICOM_TWO_NODES, "TCP, not moved", RankPair.TCP_DIRECT));
+        rows.addAll(compare("away on one node", LATENCY, RankPair.DICOM_ONE_NODE, "vader, not moved", RankPair.VADER));
+        rows.addAll(
+                compare("away on one node", BANDWIDTH, RankPair.DICOM_ONE_NODE, "vader, not moved", RankPair.VADER));
         return rows;
     }
 
@@ -108,13 +76,13 @@ final class MpiPairs {
      * Returns the measurement with the largest gain as a separate result. The paper reports only the message size with
      * the largest gain.
      */
-    private static Measurement largestGain(Measurement m, Goal goal) {
+    private static Measurement largestGain(Measurement m) {
         return new Measurement(
-                "most gained: " + m.name(), m.unit(), m.value(), m.baselineName(), m.baseline(), m.goalSamples(), goal);
+                "most gained: " + m.name(), m.unit(), m.value(), m.baselineName(), m.baseline(), m.samples());
     }
 
     private List<Measurement> compare(
-            String where, String field, RankPair way, String baselineName, RankPair baseline, Goal goal) {
+            String where, String field, RankPair way, String baselineName, RankPair baseline) {
         List<Measurement> rows = new ArrayList<>();
         boolean latency = field.equals(LATENCY);
         for (int i = 0; i < SIZES.size(); i++) {
@@ -123,8 +91,7 @@ final class MpiPairs {
                     latency ? "µs" : "MB/s",
                     values(way, i, field),
                     baselineName,
-                    values(baseline, i, field),
-                    goal));
+                    values(baseline, i, field)));
         }
         return rows;
     }

@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.MpiJob;
@@ -58,20 +59,19 @@ final class MpiStorms {
             run(seed, true);
             System.err.printf("bench: %d moves, %d messages, %d errors, %d kills%n", moves, messages, errors, kills);
         }
+        if (errors > 0 || kills < moves / 100.0) {
+            throw new IOException(
+                    "%d messages were wrong after %d moves and %d killed runtimes".formatted(errors, moves, kills));
+        }
         String name = "exchange between moved ranks";
         return List.of(
-                Measurement.withoutBaseline(name + ", errors", "of " + messages, new Samples(errors), Goal.atMost(0)),
-                Measurement.withoutBaseline(
-                        name + ", moves", "times", new Samples(moves), Goal.atLeast(effort.mpiMoves())),
+                Measurement.withoutBaseline(name + ", errors", "of " + messages, new Samples(errors)),
+                Measurement.withoutBaseline(name + ", moves", "times", new Samples(moves)),
                 Measurement.withBaseline(
-                        name + ", messages",
-                        "/s",
-                        new double[] {messages / seconds},
-                        "not moved",
-                        new double[] {unmovedRate},
-                        Goal.none()),
-                Measurement.withoutBaseline(
-                        name + ", killed runtimes", "times", new Samples(kills), Goal.atLeast(moves / 100.0)));
+                        name + ", messages", "/s", new double[] {messages / seconds}, "not moved", new double[] {
+                            unmovedRate
+                        }),
+                Measurement.withoutBaseline(name + ", killed runtimes", "times", new Samples(kills)));
     }
 
     /** Runs one job of the program {@code exchange}, and adds its counters to the totals. */

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.fulcrum.bench.Alternation.Turn;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 
 /**
@@ -76,10 +77,8 @@ final class NodeBenches {
             percent[i] = period.percentOfCore();
         }
         return List.of(
-                Measurement.withoutBaseline(
-                        "node at rest, resident", "MB", new Samples(runtime.residentBytes() / 1e6), Goal.atMost(150)),
-                Measurement.withoutBaseline(
-                        "node at rest, CPU", "% of a core", new Samples(percent), Goal.atMost(0.3)));
+                Measurement.withoutBaseline("node at rest, resident", "MB", new Samples(runtime.residentBytes() / 1e6)),
+                Measurement.withoutBaseline("node at rest, CPU", "% of a core", new Samples(percent)));
     }
 
     /**
@@ -100,14 +99,11 @@ final class NodeBenches {
             }
             Samples samples = new Samples(warm);
             return List.of(
-                    Measurement.withoutBaseline("small program frozen, warm", "ms", samples, Goal.atMost(50)),
+                    Measurement.withoutBaseline("small program frozen, warm", "ms", samples),
                     Measurement.withBaseline(
-                            "small program frozen, first move",
-                            "ms",
-                            new double[] {first},
-                            "warm",
-                            new double[] {samples.median()},
-                            Goal.atMost(2)));
+                            "small program frozen, first move", "ms", new double[] {first}, "warm", new double[] {
+                                samples.median()
+                            }));
         }
     }
 
@@ -131,7 +127,7 @@ final class NodeBenches {
             without[i] = runOnce(Probe.unmanaged(lab, HOME, arguments));
             turn.pass();
         }
-        return Measurement.withBaseline(name, "s", with, "without Fulcrum", without, Goal.atMost(1.05));
+        return Measurement.withBaseline(name, "s", with, "without Fulcrum", without);
     }
 
     private static double runOnce(Probe probe) throws IOException {
@@ -166,8 +162,7 @@ final class NodeBenches {
                 turn.pass();
             }
         }
-        return Measurement.withBaseline(
-                "file read in blocks of 64 KiB", "MB/s", blocks, "one TCP stream", raw, Goal.atLeast(0.6));
+        return Measurement.withBaseline("file read in blocks of 64 KiB", "MB/s", blocks, "one TCP stream", raw);
     }
 
     private Measurement computing() throws IOException, InterruptedException {
@@ -184,7 +179,7 @@ final class NodeBenches {
                 turn.pass();
             }
         }
-        return Measurement.withBaseline("away, computing", "s", moved, "at home", stayed, Goal.atMost(1.01));
+        return Measurement.withBaseline("away, computing", "s", moved, "at home", stayed);
     }
 
     /**
@@ -200,12 +195,9 @@ final class NodeBenches {
             probe.move(TARGET);
             double sentKilobytes = lastMove(probe).get("bytes").getAsDouble() / 1e3;
             return Measurement.withBaseline(
-                    "sent by a second move",
-                    "kB",
-                    new double[] {sentKilobytes},
-                    "its own memory",
-                    new double[] {ownKilobytes},
-                    Goal.atMost(1));
+                    "sent by a second move", "kB", new double[] {sentKilobytes}, "its own memory", new double[] {
+                        ownKilobytes
+                    });
         }
     }
 
@@ -233,12 +225,7 @@ final class NodeBenches {
             }
         }
         return List.of(Measurement.withBaseline(
-                "moving " + MpiPairs.bytes(bigBytes()),
-                "MB/s",
-                moved,
-                "one TCP stream into fresh memory",
-                raw,
-                Goal.atLeast(0.8)));
+                "moving " + MpiPairs.bytes(bigBytes()), "MB/s", moved, "one TCP stream into fresh memory", raw));
     }
 
     private long bigBytes() {
@@ -284,10 +271,8 @@ final class NodeBenches {
             turn.pass();
         }
         return List.of(
-                Measurement.withoutBaseline(
-                        "DiCOM latency " + where + ", 1 B", "µs", new Samples(latency), Goal.none()),
-                Measurement.withoutBaseline(
-                        "DiCOM bandwidth " + where + ", 1 MiB", "MB/s", new Samples(bandwidth), Goal.none()));
+                Measurement.withoutBaseline("DiCOM latency " + where + ", 1 B", "µs", new Samples(latency)),
+                Measurement.withoutBaseline("DiCOM bandwidth " + where + ", 1 MiB", "MB/s", new Samples(bandwidth)));
     }
 
     private JsonObject lastMove(Probe probe) {

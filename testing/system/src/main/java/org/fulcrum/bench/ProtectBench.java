@@ -9,28 +9,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.Lab;
 
-/**
- * Measures protected jobs: their speed between checkpoints, the pause and the size of a checkpoint, and the restart.
- */
+/** Measures protected jobs: the pause and the size of a checkpoint, and the restart. */
 final class ProtectBench {
     private static final int SAMPLES = 7;
     private static final int RESTARTS = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String PROTECT = "--protect 1h";
     private static final double TENTH_MEGABYTES = (1L << 30) / 10.0 / 1e6;
-
-    /** Each script is timed from inside, so the start of the job does not count. */
-    private static final List<Workload> WORKLOADS = List.of(
-            new Workload("computing", "true", "awk 'BEGIN { for (i = 0; i < 4e7; i++) sum += sqrt(i) }'", 1.01),
-            new Workload("pipeline", "seq 4000000 >numbers", "rev numbers | sort | gzip -1 >sorted", 1.02),
-            new Workload(
-                    "make",
-                    "for i in $(seq 60); do printf '#include <stdio.h>\\nint f%d(void) { return puts(\"%d\"); }\\n' $i $i >f$i.c; done",
-                    "make -s -j2 CFLAGS=-O2 $(seq -f f%g.o 60)",
-                    1.1));
 
     /**
      * Fills 1 GiB, and notes the length and the end of each pause. While the file "busy" exists, it changes 100 MB/s.
@@ -54,8 +42,6 @@ final class ProtectBench {
     private final Path store;
     private Path directory;
 
-    private record Workload(String name, String preparation, String script, double goal) {}
-
     private record Pause(double seconds, double end) {}
 
     private ProtectBench(Lab lab) {
@@ -68,11 +54,7 @@ final class ProtectBench {
         try (Lab lab = Lab.up("bench-protect", 3)) {
             RuntimeUsage.awaitWarmUp(lab);
             ProtectBench bench = new ProtectBench(lab);
-            List<Measurement> results = new ArrayList<>();
-            for (Workload workload : WORKLOADS) {
-                results.add(bench.runTime(workload));
-            }
-            results.addAll(bench.checkpoints());
+            List<Measurement> results = new ArrayList<>(bench.checkpoints());
             results.add(bench.restart());
             return results;
         }
@@ -87,21 +69,6 @@ final class ProtectBench {
                                         Stream.of(words))
                                 .toArray(String[]::new))
                 .requireSuccess();
-    }
-
-    private Measurement runTime(Workload workload) throws IOException {
-        double[][] times = new double[2][SAMPLES];
-        for (int i = 0; i < 2 * SAMPLES; i++) {
-            int kind = (i + i / 2) % 2; // each kind runs first in every other pair
-            directory = Files.createTempDirectory(lab.stateDirectory(), "job");
-            shell(workload.preparation + "; sync");
-            times[kind][i / 2] = Double.parseDouble(shell(
-                    "fulcrum run --home here " + (kind == 0 ? PROTECT : "")
-                            + " -- bash -c \"TIMEFORMAT=%3R; time { $0; }\" </dev/null >out 2>&1; cat out",
-                    workload.script));
-        }
-        return Measurement.withBaseline(
-                workload.name + ", protected", "s", times[0], "unprotected", times[1], Goal.atMost(workload.goal));
     }
 
     private String startLargeJob() throws IOException {
@@ -182,21 +149,10 @@ final class ProtectBench {
         }
         return List.of(
                 Measurement.withBaseline(
-                        "pause of the first checkpoint of 1 GiB",
-                        "s",
-                        values[0],
-                        "dd with fsync",
-                        values[4],
-                        Goal.atMost(0.15)),
+                        "pause of the first checkpoint of 1 GiB", "s", values[0], "dd with fsync", values[4]),
+                Measurement.withBaseline("pause of a later checkpoint", "s", values[1], "dd with fsync", values[4]),
                 Measurement.withBaseline(
-                        "pause of a later checkpoint", "s", values[1], "dd with fsync", values[4], Goal.atMost(0.15)),
-                Measurement.withBaseline(
-                        "later checkpoint after a tenth has changed",
-                        "MB",
-                        values[2],
-                        "the changed pages",
-                        values[3],
-                        Goal.atMost(1.3)));
+                        "later checkpoint after a tenth has changed", "MB", values[2], "the changed pages", values[3]));
     }
 
     /** The lease ends when another node renames it. The checkpoint has three increments. */
@@ -232,7 +188,6 @@ final class ProtectBench {
                 "s",
                 times[0],
                 "resuming it when it is stored",
-                times[1],
-                Goal.atMost(1.5));
+                times[1]);
     }
 }

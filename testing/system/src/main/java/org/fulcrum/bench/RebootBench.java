@@ -3,7 +3,8 @@ package org.fulcrum.bench;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.RebootLab;
 
 /** Reboots a full Slurm cluster, one node at a time: with Fulcrum, and with {@code scontrol reboot ASAP} alone. */
@@ -41,24 +42,18 @@ record RebootBench(RebootLab lab) {
                         "s",
                         new double[] {with.idleCoreSeconds()},
                         BASELINE,
-                        new double[] {without.idleCoreSeconds()},
-                        Goal.atMost(0.25)),
+                        new double[] {without.idleCoreSeconds()}),
                 Measurement.withBaseline(
-                        "time until the last node is back",
-                        "s",
-                        new double[] {with.seconds()},
-                        BASELINE,
-                        new double[] {without.seconds()},
-                        Goal.atMost(0.2)),
-                Measurement.withoutBaseline(
-                        "from free room to the job's start there", "s", new Samples(starts), Goal.atMost(10)),
+                        "time until the last node is back", "s", new double[] {with.seconds()}, BASELINE, new double[] {
+                            without.seconds()
+                        }),
+                Measurement.withoutBaseline("from free room to the job's start there", "s", new Samples(starts)),
                 Measurement.withBaseline(
                         "requests to the controller per moved job, 4 nodes",
                         "requests",
                         requests,
                         "2 nodes",
-                        requestsOfTwoNodes,
-                        Goal.atMost(1.2)));
+                        requestsOfTwoNodes));
     }
 
     /** The first jobs are shorter, so that the ends are spread evenly. */

@@ -2,7 +2,7 @@ package org.fulcrum.bench;
 
 import java.io.IOException;
 import java.util.List;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.RebootLab;
 
 /** The jobs of an ordinary site: multi-node jobs, srun, a protected job, two that cannot leave, and a long queue. */
@@ -47,10 +47,13 @@ final class RebootMix {
     static List<Measurement> measure() throws IOException {
         RebootLab.Reboot with;
         RebootLab.Reboot without;
-        double failures;
+
         try (RebootLab lab = new RebootLab("bench-reboot-mix", RebootLab.NODES.size(), DOWN_SECONDS)) {
             with = reboot(lab, true);
-            failures = Double.parseDouble(lab.run(COUNT_FAILURES));
+            int failures = Integer.parseInt(lab.run(COUNT_FAILURES).strip());
+            if (failures > 0) {
+                throw new IOException(failures + " jobs have failed in the rolling reboot");
+            }
             lab.clear();
             without = reboot(lab, false);
         }
@@ -60,16 +63,12 @@ final class RebootMix {
                         "s",
                         new double[] {with.idleCoreSeconds()},
                         RebootBench.BASELINE,
-                        new double[] {without.idleCoreSeconds()},
-                        Goal.atMost(0.25)),
+                        new double[] {without.idleCoreSeconds()}),
                 Measurement.withBaseline(
                         "ordinary mix: longest pause of a job",
                         "s",
                         new double[] {with.longestPauseSeconds()},
                         "the reboot of a node",
-                        new double[] {DOWN_SECONDS},
-                        Goal.atMost(1.5)),
-                Measurement.withoutBaseline(
-                        "ordinary mix: failed jobs", "jobs", new Samples(new double[] {failures}), Goal.atMost(0)));
+                        new double[] {DOWN_SECONDS}));
     }
 }

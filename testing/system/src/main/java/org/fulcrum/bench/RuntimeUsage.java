@@ -9,7 +9,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /** The memory and the processor time that the runtime of a lab node uses. */
 final class RuntimeUsage {
-    private static final long WARM_UP_NANOS = 60_000_000_000L;
+    private static final long WARM_UP_NANOS = 180_000_000_000L;
 
     private final int pid;
 

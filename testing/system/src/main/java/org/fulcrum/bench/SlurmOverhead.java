@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 
@@ -59,16 +60,14 @@ final class SlurmOverhead {
                         "ms",
                         values(with.runMillis),
                         "Slurm alone",
-                        values(without.runMillis),
-                        Goal.atMost(1.01)),
+                        values(without.runMillis)),
                 Measurement.withBaseline(
                         "from the allocation to the script's first line",
                         "ms",
                         values(with.startMillis),
                         "Slurm alone",
-                        values(without.startMillis),
-                        Goal.none()),
-                Measurement.withoutBaseline("added delay of the start", "ms", new Samples(added), Goal.atMost(500)));
+                        values(without.startMillis)),
+                Measurement.withoutBaseline("added delay of the start", "ms", new Samples(added)));
     }
 
     private static double[] values(List<Double> list) {

@@ -16,7 +16,8 @@ import java.util.SplittableRandom;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.fulcrum.bench.chart.Goal;
+import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.bench.use.Timeline;
 import org.fulcrum.bench.use.TimelineChart;
 import org.fulcrum.lab.Checkout;
@@ -71,11 +72,6 @@ final class Sweeps {
             this.label = label;
             this.options = options;
             this.jobMoves = jobMoves;
-        }
-
-        /** Returns the max time of a sweep, as a multiple of its baseline. */
-        double maxRatio(JobSet jobs) {
-            return this != BEST_HOME ? 1.1 : jobs.equals(LONG) ? 0.95 : 1;
         }
     }
 
@@ -190,15 +186,13 @@ final class Sweeps {
                     "s",
                     values(pairs, pair -> pair.fulcrum.timeline().seconds()),
                     row.way == Way.SCRIPTS_AT_HOME ? "best possible with the scripts at home" : PARALLEL,
-                    values(pairs, Pair::baselineSeconds),
-                    Goal.atMost(row.way.maxRatio(row.jobs))));
+                    values(pairs, Pair::baselineSeconds)));
             all.add(Measurement.withBaseline(
                     name + ": use",
                     "%",
                     values(pairs, pair -> pair.fulcrum.use()),
                     PARALLEL,
-                    values(pairs, pair -> pair.parallel.use()),
-                    Goal.none()));
+                    values(pairs, pair -> pair.parallel.use())));
             all.add(loss(name + ": idle", "%", pairs, Timeline::idlePercent));
             all.add(loss(
                     name + ": runtimes",
@@ -217,10 +211,7 @@ final class Sweeps {
 
     private static Measurement loss(String name, String unit, List<Pair> pairs, ToDoubleFunction<Timeline> figure) {
         return Measurement.withoutBaseline(
-                name,
-                unit,
-                new Samples(values(pairs, pair -> figure.applyAsDouble(pair.fulcrum.timeline()))),
-                Goal.none());
+                name, unit, new Samples(values(pairs, pair -> figure.applyAsDouble(pair.fulcrum.timeline()))));
     }
 
     private static double[] values(List<Pair> pairs, ToDoubleFunction<Pair> figure) {

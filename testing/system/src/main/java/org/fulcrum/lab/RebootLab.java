@@ -90,7 +90,7 @@ public final class RebootLab implements AutoCloseable {
 
     public void clear() {
         run(
-                "squeue -h -o %F | sort -u | xargs -r scancel -Q; while squeue -h | grep -q .; do sleep 0.2; done; rm -f *.ticks");
+                "squeue -h -o %F | sort -u | xargs -r scancel -Q; while squeue -h 2>&1 | grep -q .; do sleep 0.2; done; rm -f *.ticks");
     }
 
     public Reboot reboot(boolean usesFulcrum) throws IOException {

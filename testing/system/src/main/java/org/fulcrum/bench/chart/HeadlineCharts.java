@@ -13,9 +13,6 @@ import org.fulcrum.bench.chart.BarChart.Better;
 
 /** The charts of docs/benchmarks.md. */
 public final class HeadlineCharts {
-    private static final String LAMMPS = "LAMMPS with 500,000 atoms";
-    private static final String GROMACS = "GROMACS";
-
     private final List<StoredRow> rows;
 
     private HeadlineCharts(List<StoredRow> rows) {
@@ -34,10 +31,8 @@ public final class HeadlineCharts {
                         charts.checkpoints(),
                         "sweeps",
                         charts.sweeps(),
-                        "ranks-away",
-                        charts.ranksAway(),
-                        "move-speeds",
-                        charts.moveSpeeds(),
+                        "rank-migrations",
+                        charts.rankMigrations(),
                         "balance",
                         charts.balance(),
                         "messages",
@@ -115,29 +110,19 @@ public final class HeadlineCharts {
                         .toList());
     }
 
-    private BarChart ranksAway() {
+    private BarChart rankMigrations() {
+        StoredRow small = row("mpi-ranks", "small rank, whole migration");
+        StoredRow large = row("mpi-ranks", "large rank, whole migration");
         return new BarChart(
-                "Run time of an MPI job with four ranks",
+                "Total time of the migration of a busy MPI rank",
                 Better.LOWER,
-                Stream.of(LAMMPS, GROMACS)
-                        .flatMap(program -> {
-                            StoredRow time = row("mpi-away", program + ", 4 of 4 ranks moved");
-                            return Stream.of(
-                                    value(program + ", all ranks migrated", time), baseline("without migration", time));
-                        })
-                        .toList());
-    }
-
-    private BarChart moveSpeeds() {
-        return new BarChart(
-                "Migration speed: size of a process / total time of its migration",
-                Better.HIGHER,
                 List.of(
-                        value("idle process of 1 GiB", row("latest", "moving 1 GiB")),
-                        value("rank of " + LAMMPS, row("mpi-trips", LAMMPS + ", speed of a move")),
-                        value("rank of " + GROMACS, row("mpi-trips", GROMACS + ", speed of a move")),
-                        new Bar("paper, Table 2: rank of MG, 618 MB", 612.1, "MB/s", BarChart.Source.OTHER),
-                        new Bar("paper, Table 2: rank of EP, 17 MB", 283.3, "MB/s", BarChart.Source.OTHER)));
+                        value("rank of LAMMPS, 20 MB", small),
+                        baseline("the same with release 0.3", small),
+                        new Bar("paper, Table 2: rank of EP, 17 MB", 60, "ms", BarChart.Source.OTHER),
+                        value("rank of LAMMPS, 200 MB", large),
+                        baseline("sending 200 MB over TCP", large),
+                        new Bar("paper, Table 2: rank of LU, 197 MB", 360, "ms", BarChart.Source.OTHER)));
     }
 
     private BarChart balance() {

@@ -1,4 +1,4 @@
-/** The stored results of the benches, their goals, and the charts of the manual that show both. */
+/** The stored results of the benches, and the charts of the manual that show them. */
 @NullMarked
 package org.fulcrum.bench.chart;
 

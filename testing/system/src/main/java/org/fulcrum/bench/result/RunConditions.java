@@ -1,4 +1,4 @@
-package org.fulcrum.bench;
+package org.fulcrum.bench.result;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -13,9 +13,10 @@ import org.fulcrum.runtime.api.Release;
  *
  * @param load load average of the last minute
  */
-record RunConditions(Instant time, Release release, String processorModel, int processors, String kernel, String load) {
+public record RunConditions(
+        Instant time, Release release, String processorModel, int processors, String kernel, String load) {
     /** Returns the current conditions on this machine. */
-    static RunConditions now() throws IOException {
+    public static RunConditions now() throws IOException {
         return new RunConditions(
                 Instant.now().truncatedTo(ChronoUnit.SECONDS),
                 Release.current(),
@@ -35,13 +36,13 @@ record RunConditions(Instant time, Release release, String processorModel, int p
     }
 
     /** Returns the conditions as a sentence. */
-    String describe() {
+    public String describe() {
         return "Measured %s with release %s on %d processors (%s), Linux %s, load %s."
                 .formatted(time, release.describe(), processors, processorModel, kernel, load);
     }
 
     /** Returns the conditions as a new JSON object. */
-    JsonObject json() {
+    public JsonObject json() {
         JsonObject all = new JsonObject();
         all.addProperty("takenAt", time.toString());
         all.addProperty("release", release.version());

@@ -1,4 +1,4 @@
-package org.fulcrum.bench;
+package org.fulcrum.bench.result;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -12,15 +12,15 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Formats measurements as a table for people and as JSON. */
-final class Results {
-    static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
+public final class Results {
+    public static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
 
     private static final String ROW = "| %s | %s | %s | %s | %s | %s | %s | %s |%n";
 
     private Results() {}
 
     /** Returns the measurements as a Markdown table. */
-    static String table(List<Measurement> measurements, RunConditions conditions) {
+    public static String table(List<Measurement> measurements, RunConditions conditions) {
         return ROW.formatted("measured", "median", "baseline", "ratio", "95 % interval", "samples", "wanted", "")
                 + "|---|---:|---:|---:|---:|---:|---:|---|\n"
                 + measurements.stream().map(Results::row).collect(Collectors.joining())
@@ -35,23 +35,23 @@ final class Results {
                 m.name(),
                 number(m.value()) + " " + m.unit(),
                 m.hasBaseline() ? number(m.baseline()) + " " + m.unit() + ", " + m.baselineName() : "",
-                m.hasBaseline() ? number(m.goalSamples().median()) : "",
-                m.goalSamples()
+                m.hasBaseline() ? number(m.samples().median()) : "",
+                m.samples()
                         .confidenceInterval()
                         .map(range -> number(range.low()) + " – " + number(range.high()))
                         .orElse(""),
-                m.goalSamples().values().length,
-                m.goal(),
-                m.goal().isNone() ? "" : m.isGoalMet() ? "met" : "NOT met");
+                m.samples().values().length,
+                m.wanted(),
+                m.wanted().isEmpty() ? "" : m.isGoalMet() ? "met" : "NOT met");
     }
 
     /** Formats a number with three digits, or without decimals if it has more. */
-    static String number(double x) {
+    public static String number(double x) {
         return String.format(Locale.ROOT, Math.abs(x) < 100 ? "%.3g" : "%,.0f", x);
     }
 
     /** Writes the measurements to the files {@code NAME.md} and {@code NAME.json} in a directory. */
-    static void write(Path directory, String name, List<Measurement> measurements) throws IOException {
+    public static void write(Path directory, String name, List<Measurement> measurements) throws IOException {
         RunConditions conditions = RunConditions.now();
         Files.createDirectories(directory);
         Files.writeString(directory.resolve(name + ".md"), table(measurements, conditions));
@@ -59,7 +59,7 @@ final class Results {
     }
 
     /** Returns the measurements as JSON. */
-    static String json(List<Measurement> measurements, RunConditions conditions) {
+    public static String json(List<Measurement> measurements, RunConditions conditions) {
         JsonArray rows = new JsonArray();
         measurements.forEach(m -> rows.add(json(m)));
         JsonObject all = conditions.json();
@@ -75,13 +75,13 @@ final class Results {
         if (m.hasBaseline()) {
             row.addProperty("against", m.baselineName());
             row.addProperty("baseline", m.baseline());
-            row.addProperty("ratio", m.goalSamples().median());
+            row.addProperty("ratio", m.samples().median());
         }
-        row.addProperty("lowQuartile", m.goalSamples().lowerQuartile());
-        row.addProperty("highQuartile", m.goalSamples().upperQuartile());
-        row.addProperty("samples", m.goalSamples().values().length);
-        m.goalSamples().confidenceInterval().ifPresent(range -> row.add("interval", GSON.toJsonTree(range)));
-        row.addProperty("wanted", m.goal().toString());
+        row.addProperty("lowQuartile", m.samples().lowerQuartile());
+        row.addProperty("highQuartile", m.samples().upperQuartile());
+        row.addProperty("samples", m.samples().values().length);
+        m.samples().confidenceInterval().ifPresent(range -> row.add("interval", GSON.toJsonTree(range)));
+        row.addProperty("wanted", m.wanted());
         row.addProperty("met", m.isGoalMet());
         return row;
     }

@@ -1,4 +1,4 @@
-package org.fulcrum.bench;
+package org.fulcrum.bench.result;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.fulcrum.bench.chart.Goal;
 import org.fulcrum.runtime.api.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ResultsTest {
     @Test
     void bothFilesNameProcessorModelDateAndRelease(@TempDir Path directory) throws IOException {
-        Results.write(directory, "idle", List.of(Measurement.withoutBaseline("a", "s", new Samples(1), Goal.none())));
+        Results.write(directory, "idle", List.of(Measurement.withoutBaseline("a", "s", new Samples(1))));
         String model = RunConditions.processorModel(Files.readString(Path.of("/proc/cpuinfo")));
         for (String name : List.of("idle.md", "idle.json")) {
             String text = Files.readString(directory.resolve(name));

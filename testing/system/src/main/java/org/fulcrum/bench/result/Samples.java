@@ -1,13 +1,13 @@
-package org.fulcrum.bench;
+package org.fulcrum.bench.result;
 
 import java.util.Arrays;
 import java.util.Optional;
 
 /** Measured values of one quantity, sorted. */
-record Samples(double... values) {
+public record Samples(double... values) {
     private static final double TAIL_PROBABILITY = 0.025;
 
-    Samples {
+    public Samples {
         if (values.length == 0) {
             throw new IllegalArgumentException("no samples");
         }
@@ -16,7 +16,7 @@ record Samples(double... values) {
     }
 
     /** Returns the median. */
-    double median() {
+    public double median() {
         return quantile(0.5);
     }
 

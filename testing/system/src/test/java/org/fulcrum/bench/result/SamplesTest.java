@@ -1,4 +1,4 @@
-package org.fulcrum.bench;
+package org.fulcrum.bench.result;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
