@@ -300,13 +300,37 @@ public final class Placement implements AutoCloseable {
         return home.demand() * Math.min(1, (double) home.aliveMillis() / Steering.AVERAGE_MILLIS);
     }
 
+    /**
+     * Returns the demand of another node's new programs that its average lacks, in cores. Without it, the nodes of a
+     * job that starts everywhere at once would each seem the most crowded, and would swap programs.
+     */
+    private static double unreportedDemand(NodeReport other) {
+        return other.homes().stream()
+                .filter(home -> home.node().equals(other.name()))
+                .mapToDouble(home -> home.aliveMillis() == 0 ? ASSUMED_DEMAND : home.demand() - reportedDemand(home))
+                .sum();
+    }
+
+    private static KnownNode withDemand(KnownNode known, ProcessKey anyKey, double added) {
+        NodeView node = known.node();
+        return added == 0
+                ? known
+                : new KnownNode(
+                        node.plus(NodeViews.processView(anyKey, node.site(), 0, 0, added, false)),
+                        known.ageMillis(),
+                        known.bytesPerSecond());
+    }
+
     private List<KnownNode> candidates(ProcessKey key, List<MemberTable.Row<NodeReport>> members)
             throws OperatorException {
         CpuFeatures needs = engine.cpuNeeds(key.pid());
         List<MemberTable.Row<NodeReport>> suitable = members.stream()
                 .filter(row -> NodeViews.accepts(row.report(), needs))
                 .toList();
+        Map<String, Double> unreported = suitable.stream()
+                .collect(Collectors.toMap(MemberTable.Row::name, row -> unreportedDemand(row.report())));
         return inputs.otherNodes(suitable).stream()
+                .map(k -> withDemand(k, key, unreported.getOrDefault(k.node().name(), 0.0)))
                 .filter(k ->
                         !inputs.estimates().refused(key.toString(), k.node().name()))
                 .toList();

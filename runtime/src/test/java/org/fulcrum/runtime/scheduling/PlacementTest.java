@@ -371,4 +371,19 @@ class PlacementTest {
         decide();
         assertEquals(List.of("n3"), targets());
     }
+
+    @Test
+    void newProgramsOfAnotherNodeCountBeforeItsAverageShowsThem() throws IOException, OperatorException {
+        setReport("n1", 3);
+        setReport(
+                "n2",
+                0.4,
+                List.of(
+                        Reports.home("n2", 1).demand(1).aliveMillis(1_200).build(),
+                        Reports.home("n2", 2).demand(0).aliveMillis(0).build()));
+        setReport("n3", 1.6);
+        launch(ProcessTerms.Change.NONE, true);
+        decide();
+        assertEquals(List.of("n3"), orders.stream().map(OrderedMove::to).toList());
+    }
 }

@@ -97,9 +97,10 @@ public final class BestNode {
         return new Estimate(node, Pace.afterMove(node, process, 0), costs.marginalThere(node, process));
     }
 
+    /** The cost grows exponentially with the load. So between two full nodes, mere noise can halve it. */
     private static boolean isBetter(Estimate there, Estimate here) {
-        return there.pace() > here.pace() * HYSTERESIS
-                || (there.pace() >= here.pace() * EQUAL_PACE_RATIO && there.cost() * HYSTERESIS * 2 < here.cost());
+        boolean isCheaper = there.node().loadPerCore() < 1 && there.cost() * HYSTERESIS * 2 < here.cost();
+        return there.pace() > here.pace() * HYSTERESIS || (there.pace() >= here.pace() * EQUAL_PACE_RATIO && isCheaper);
     }
 
     private static String describe(Estimate p) {

@@ -39,6 +39,16 @@ class BestNodeTest {
     }
 
     @Test
+    void fullNodesDoNotSwapProcessesForASmallDifference() {
+        assertEquals(
+                Optional.of("here"),
+                choose(1000, List.of(node("here", 1, 6), node("there", 1, 4.5))).node());
+        assertEquals(
+                Optional.of("there"),
+                choose(1000, List.of(node("here", 1, 6), node("there", 1, 4))).node());
+    }
+
+    @Test
     void ownLoadDoesNotCountAgainstCurrentNode() {
         Choice choice = choose(1000, List.of(node("here", 2, 1), node("there", 2, 0)));
         assertEquals(Optional.of("here"), choice.node());
