@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
@@ -49,7 +51,7 @@ final class ClusterBenches {
 
     /**
      * Paper §4.4, Table 3: one node has long processes, and the other nodes have short ones. All processes are divided
-     * into several smaller processes.
+     * into several smaller processes. With free migrations, each job would take as long as the even job that runs last.
      */
     static List<Measurement> spread(Effort effort) throws IOException, InterruptedException {
         List<Measurement> rows = new ArrayList<>();
@@ -64,25 +66,26 @@ final class ClusterBenches {
             Probe.install(lab);
             RuntimeUsage.awaitWarmUp(lab);
             double cpuSeconds = effort.spreadSeconds() * SPREAD_CPUS;
-            double unmoved = spread(lab, cpuSeconds, 1);
             setAutomation(lab, "full");
+            Map<Integer, Double> seconds = new TreeMap<>();
             for (int parts : effort.spreadParts()) {
-                rows.add(Measurement.withBaseline(
-                        "uneven job, " + parts + " per core",
-                        "s",
-                        new double[] {spread(lab, cpuSeconds, parts)},
-                        "optimal",
-                        new double[] {unmoved * (SHORT_WORK_RATIO + (1 - SHORT_WORK_RATIO) / parts)}));
+                double longSeconds = cpuSeconds / (SHORT_WORK_RATIO + (1 - SHORT_WORK_RATIO) / parts);
+                seconds.put(parts, spread(lab, longSeconds, longSeconds * SHORT_WORK_RATIO, parts));
             }
+            setAutomation(lab, "manual");
+            double[] optimum = {spread(lab, cpuSeconds, cpuSeconds, 1)};
+            seconds.forEach((parts, time) -> rows.add(Measurement.withBaseline(
+                    "uneven job, " + parts + " per core", "s", new double[] {time}, "optimal", optimum)));
         }
         return rows;
     }
 
     /** The work is a fixed CPU time, so that the drift of the machine's speed cancels. */
-    private static double spread(Lab lab, double cpuSeconds, int parts) throws IOException, InterruptedException {
+    private static double spread(Lab lab, double longSeconds, double shortSeconds, int parts)
+            throws IOException, InterruptedException {
         try (Job job = new Job(lab)) {
             for (int node = 1; node <= SPREAD_NODES; node++) {
-                double nodeSeconds = node == 1 ? cpuSeconds : cpuSeconds * SHORT_WORK_RATIO;
+                double nodeSeconds = node == 1 ? longSeconds : shortSeconds;
                 job.add("n" + node, parts, "probe burn " + nodeSeconds / parts);
             }
             return job.run("");

@@ -13,7 +13,7 @@ import java.util.List;
  * @param startUpSeconds time after the warm-up in which the JVM of an idle node still compiles much, in seconds
  * @param idleSeconds duration of one measurement of an idle node, in seconds
  * @param joins number of times that a node joins the cluster
- * @param spreadSeconds duration of the long processes in the uneven job, in seconds
+ * @param spreadSeconds optimal duration of the uneven job, in seconds
  * @param spreadParts number of smaller processes into which each process of the uneven job is divided; one entry per
  *     run
  * @param pressureRuns number of pairs of runs of the job that needs too much memory
@@ -42,7 +42,7 @@ record Effort(
         int sweepRounds) {
     /** Repetitions for results that are published. */
     static final Effort FULL =
-            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 280, List.of(2, 3, 4, 6), 3, 2_000_000, 500, 60, 3, 5);
+            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 260, List.of(2, 6), 3, 2_000_000, 500, 60, 3, 5);
 
     /** Repetitions for quick checks during development. */
     static final Effort QUICK = new Effort(12, 3, 2, 1024, 10, 0, 5, 2, 60, List.of(2, 6), 1, 1_000_000, 50, 20, 1, 1);

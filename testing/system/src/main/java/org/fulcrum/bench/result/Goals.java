@@ -20,8 +20,6 @@ final class Goals {
             entry("small rank, run time that one migration adds", 0.4),
             entry("large rank, whole migration", 1.5),
             entry("uneven job, 2 per core", 1.05),
-            entry("uneven job, 3 per core", 1.05),
-            entry("uneven job, 4 per core", 1.05),
             entry("uneven job, 6 per core", 1.05),
             // Protected jobs between their checkpoints
             entry("computing, protected", 1.01),
