@@ -224,7 +224,7 @@ public final class Credentials {
     public SSLEngine newEngine(boolean client) {
         SSLEngine engine = current().context().createSSLEngine();
         engine.setUseClientMode(client);
-        engine.setSSLParameters(parameters(client));
+        engine.setSSLParameters(parameters());
         return engine;
     }
 
@@ -235,18 +235,14 @@ public final class Credentials {
                 .getSocketFactory()
                 .createSocket(plain, plain.getInetAddress().getHostAddress(), plain.getPort(), false);
         socket.setUseClientMode(client);
-        socket.setSSLParameters(parameters(client));
+        socket.setSSLParameters(parameters());
         return socket;
     }
 
-    private static SSLParameters parameters(boolean client) {
+    private static SSLParameters parameters() {
         SSLParameters parameters = new SSLParameters();
         parameters.setProtocols(new String[] {"TLSv1.3"});
         parameters.setNeedClientAuth(true);
-        if (client) {
-            parameters.setNamedGroups(
-                    new String[] {"x25519"}); // otherwise, the JDK also computes a key that no server picks
-        }
         return parameters;
     }
 
