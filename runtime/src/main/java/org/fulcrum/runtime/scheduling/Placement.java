@@ -305,10 +305,17 @@ public final class Placement implements AutoCloseable {
      * job that starts everywhere at once would each seem the most crowded, and would swap programs.
      */
     private static double unreportedDemand(NodeReport other) {
-        return other.homes().stream()
-                .filter(home -> home.node().equals(other.name()))
-                .mapToDouble(home -> home.aliveMillis() == 0 ? ASSUMED_DEMAND : home.demand() - reportedDemand(home))
-                .sum();
+        double listed = 0;
+        double young = 0;
+        for (HomeReport home : other.homes()) {
+            if (home.node().equals(other.name())) {
+                double demand = home.aliveMillis() == 0 ? ASSUMED_DEMAND : home.demand();
+                listed += demand;
+                young += demand - reportedDemand(home);
+            }
+        }
+        // In a large site, the list can be older than the average.
+        return Math.max(0, Math.min(young, listed - other.reading().demand()));
     }
 
     private static KnownNode withDemand(KnownNode known, ProcessKey anyKey, double added) {

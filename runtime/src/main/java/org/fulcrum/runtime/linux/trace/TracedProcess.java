@@ -455,7 +455,6 @@ public final class TracedProcess {
         vdso = found.orElse(null);
         for (int turn = 0; found.isPresent() && runOut(found.get()); turn++) {
             forgetVdso(); // the program has run
-
             if (turn == MAX_VDSO_TURNS) {
                 throw new KernelException("process " + pid + " does not leave the vdso", Errno.EAGAIN);
             }
