@@ -59,9 +59,11 @@ final class MpiStorms {
             run(seed, true);
             System.err.printf("bench: %d moves, %d messages, %d errors, %d kills%n", moves, messages, errors, kills);
         }
-        if (errors > 0 || kills < moves / 100.0) {
-            throw new IOException(
-                    "%d messages were wrong after %d moves and %d killed runtimes".formatted(errors, moves, kills));
+        if (errors > 0) {
+            throw new IOException(errors + " of " + messages + " messages were wrong");
+        }
+        if (kills < moves / 100.0) {
+            throw new IOException("only " + kills + " runtimes were killed in " + moves + " moves");
         }
         String name = "exchange between moved ranks";
         return List.of(

@@ -23,8 +23,8 @@ record ProtectedWork(Lab lab, Effort effort) {
      */
     private static final String ALTERNATE = """
             options=("$2" '')
-            worker='exec 3<begin 4>end; while read -r -u 3 slice; do
-              start=$EPOCHREALTIME; eval "$0" >/dev/null; echo $((${EPOCHREALTIME/[.,]} - ${start/[.,]})) >&4; done'
+            worker='exec 3<begin 4>end >/dev/null; while read -r -u 3 slice; do
+              start=$EPOCHREALTIME; eval "$0"; echo $((${EPOCHREALTIME/[.,]} - ${start/[.,]})) >&4; done'
             for job in 0 1; do
               mkdir $job; (cd $job; mkfifo begin end; eval "$3")
               env -C $job fulcrum run --home here ${options[job]} -- bash -ec "$worker" "$4" </dev/null >$job/out 2>&1 &
