@@ -1,6 +1,6 @@
 package org.fulcrum.bench;
 
-import static org.fulcrum.bench.Results.number;
+import static org.fulcrum.bench.result.Results.number;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
