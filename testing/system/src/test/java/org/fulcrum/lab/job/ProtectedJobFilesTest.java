@@ -50,7 +50,7 @@ class ProtectedJobFilesTest extends ProtectedJobLab {
     @Test
     void programThatSeeksOftenRestartsAndMigrates() throws IOException {
         String seeker =
-                "perl -e 'open F, $^X; sysseek F, $_, 0 for 1..9999; mkdir seeks; until (-e go) { sysseek F, 1, 0; sysread F, $_, 3; /ELF/ or die; select $a, $a, $a, 0.01 }' & ";
+                "perl -e 'open F, $^X; sysseek F, $_, 0 for 1..9999; mkdir q(seeks); until (-e q(go)) { sysseek F, 1, 0; sysread F, $_, 3; /ELF/ or die; select $a, $a, $a, 0.01 }' & ";
         try (ScriptJob job = start(
                 "", seeker + "until [ -e seeks ]; do sleep 0.05; done; trap 'wait $! || exit 1' EXIT; " + SCRIPT)) {
             signal(job, "KILL", "fulcrum-keeper");
