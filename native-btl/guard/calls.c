@@ -52,13 +52,18 @@ static size_t read_unchecked(uint64_t address, void *to, size_t bytes, int *erro
 	return got < 0 ? 0 : (size_t)got;
 }
 
+/* The pid of a caller that was killed may belong to another process by now. */
+static bool caller_still_waits(void)
+{
+	return ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_ID_VALID, &call->id) == 0;
+}
+
 static size_t read_memory(uint64_t address, void *to, size_t bytes)
 {
 	int error;
 	size_t got = read_unchecked(address, to, bytes, &error);
 
-	/* The pid of a caller that was killed may belong to another process by now. */
-	if (ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_ID_VALID, &call->id) != 0)
+	if (!caller_still_waits())
 		return 0;
 	if (error != 0 && error != EFAULT && error != ESRCH)
 		undo_log_give_up("the calls of process %u cannot be read: %s", call->pid, strerror(error));
@@ -161,7 +166,7 @@ static void prepare_offset(pid_t tid, int fd, int64_t offset, int whence, bool e
 static void prepare_seek(pid_t tid, int fd, int64_t offset, int whence)
 {
 	if (is_read_only(tid, fd))
-		seeks_note_read_only(tid, call->data.instruction_pointer);
+		seeks_note_read_only(tid, call->data.instruction_pointer, caller_still_waits);
 	else if (!before_covered_content(tid, fd, whence == SEEK_SET ? offset : 0, USE_STREAM))
 		prepare_offset(tid, fd, offset, whence, false);
 }

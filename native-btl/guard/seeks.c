@@ -12,7 +12,7 @@
 #include "processes.h"
 #include "tracer.h"
 
-/* A detour costs as much as MIN_SEEKS waiting calls. After a failure, the next attempt waits for twice as many. */
+/* A thread gets a detour after MIN_SEEKS waiting calls. After a failure, the next attempt waits for twice as many. */
 enum { MIN_SEEKS = 64, COUNTED_THREADS = 1024 };
 enum { PAGE_BYTES = 4096, FUNCTION_ALIGNMENT = 16, JUMP_OPCODE = 0xe9, JUMP_BYTES = 5, SYSCALL_BYTES = 2 };
 
@@ -149,7 +149,7 @@ static bool has_own_filter(pid_t tid)
 }
 
 /* The open file does not follow the process into another program. Only the process's own user can open it. */
-static bool add_detour(pid_t tid, uint64_t site)
+static bool add_detour(pid_t tid, uint64_t site, bool (*still_waits)(void))
 {
 	bool is_added = false;
 	uint64_t place;
@@ -162,7 +162,7 @@ static bool add_detour(pid_t tid, uint64_t site)
 	process_use_rights(false);
 	if (memory < 0)
 		return false;
-	if (!has_own_filter(tid) && can_add_detour(tid, memory, site, &place)) {
+	if (still_waits() && !has_own_filter(tid) && can_add_detour(tid, memory, site, &place)) {
 		is_added = tracer_hold(tid) && write_detour(memory, site, place);
 		tracer_end_hold();
 	}
@@ -170,7 +170,7 @@ static bool add_detour(pid_t tid, uint64_t site)
 	return is_added;
 }
 
-void seeks_note_read_only(pid_t tid, uint64_t return_address)
+void seeks_note_read_only(pid_t tid, uint64_t return_address, bool (*still_waits)(void))
 {
 	static struct counter {
 		pid_t tid;
@@ -179,6 +179,7 @@ void seeks_note_read_only(pid_t tid, uint64_t return_address)
 	struct counter *own = &counters[tid % COUNTED_THREADS];
 
 	*own = (struct counter){tid, own->tid == tid ? own->seeks + 1 : 1};
-	if (own->seeks >= MIN_SEEKS && (own->seeks & (own->seeks - 1)) == 0 && add_detour(tid, return_address - SYSCALL_BYTES - JUMP_BYTES))
+	if (own->seeks >= MIN_SEEKS && (own->seeks & (own->seeks - 1)) == 0 &&
+	    add_detour(tid, return_address - SYSCALL_BYTES - JUMP_BYTES, still_waits))
 		own->seeks = 0;
 }

@@ -6,10 +6,11 @@
 #ifndef FULCRUM_SEEKS_H
 #define FULCRUM_SEEKS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
 /* Counts a waiting lseek(2) of a read-only descriptor. `return_address` follows its syscall instruction. */
-void seeks_note_read_only(pid_t tid, uint64_t return_address);
+void seeks_note_read_only(pid_t tid, uint64_t return_address, bool (*still_waits)(void));
 
 #endif

@@ -50,6 +50,9 @@ static bool is_paused = true;
 /* The threads that are released at their next stops. */
 static void *leaving;
 
+/* The threads that are traced only for a hold. They are released at their next stops, unless a handler comes first. */
+static void *borrowed;
+
 /* The traced threads. The other threads of the guard only search here. */
 static void *traced;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -74,12 +77,17 @@ static void set_traced(pid_t tid, bool is_now)
 	pthread_mutex_unlock(&lock);
 }
 
+static bool take(void **threads, pid_t tid)
+{
+	return tdelete((void *)(intptr_t)tid, threads, compare_numbers) != NULL;
+}
+
 static int newly_traced;
 
 static void seize_thread(pid_t pid, int tid)
 {
 	(void)pid;
-	if (!is_traced(tid) && ptrace(PTRACE_SEIZE, tid, 0, OPTIONS) == 0) {
+	if (take(&borrowed, tid) || (!is_traced(tid) && ptrace(PTRACE_SEIZE, tid, 0, OPTIONS) == 0)) {
 		set_traced(tid, true);
 		newly_traced++;
 	}
@@ -151,7 +159,9 @@ static bool restart_call(pid_t tid, int signal, bool is_of_tracing)
 
 static bool take_leaving(pid_t tid)
 {
-	return tdelete((void *)(intptr_t)tid, &leaving, compare_numbers) != NULL;
+	bool was_borrowed = take(&borrowed, tid);
+
+	return take(&leaving, tid) || was_borrowed;
 }
 
 static void handle_stop(pid_t tid, int status)
@@ -244,10 +254,10 @@ static _Atomic pid_t held_tid;
 static void hold_thread(pid_t pid, int tid)
 {
 	(void)pid;
-	if (stays_traced)
-		interrupt(tid);
-	else
-		release(tid);
+	if (ptrace(PTRACE_INTERRUPT, tid, 0, 0) == 0 && !stays_traced) {
+		set_traced(tid, false);
+		require(tsearch((void *)(intptr_t)tid, &borrowed, compare_numbers));
+	}
 	has_untraced_thread |= process_number(tid, "status", "TracerPid:", 10) != tracer_tid;
 }
 
