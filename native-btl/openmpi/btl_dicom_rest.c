@@ -8,6 +8,8 @@
 #include <sched.h>
 #include <time.h>
 
+#include "opal/runtime/opal_progress.h"
+
 /* Number of polls without a message before the first sleep. */
 #define MIN_IDLE_CALLS 2048
 
@@ -41,7 +43,7 @@ static int64_t own_nanos(void)
 	return t.tv_sec * 1000000000 + t.tv_nsec;
 }
 
-/* Open MPI yields after each idle poll. With the kernel's mitigations for older CPUs, that costs more than the poll. */
+/* Open MPI may yield after each idle poll. With the kernel's mitigations for older CPUs, that costs more than the poll. */
 static int64_t measure_yield(void)
 {
 	int64_t min = INT64_MAX;
@@ -69,7 +71,7 @@ bool btl_dicom_may_sleep(void)
 	if (++idle_calls % CALLS_PER_SLEEP != 0)
 		return false;
 	if (yield_nanos < 0)
-		yield_nanos = measure_yield();
+		yield_nanos = opal_progress_yield_when_idle ? measure_yield() : 0;
 	now = own_nanos();
 	credit_nanos += CALLS_PER_SLEEP * (MAX_NANOS_PER_CALL + yield_nanos) - (now - nanos_before);
 	nanos_before = now;
