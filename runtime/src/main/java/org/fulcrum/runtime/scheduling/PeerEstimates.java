@@ -34,6 +34,7 @@ public final class PeerEstimates {
     public static final long STAY_MILLIS = 60_000;
 
     private static final String ANY_NODE = "";
+    private static final String ANY_FASTER_NODE = "any faster node";
 
     private final LongSupplier clockMillis;
     private final Predicate<String> isTarget;
@@ -146,6 +147,15 @@ public final class PeerEstimates {
     /** Stores that a process cannot move to any node. */
     synchronized void addStayReason(String process, String why) {
         put(new PossibleMove(process, ANY_NODE), why, STAY_MILLIS);
+    }
+
+    /** Stores that a process must not move only to run faster. It may still move for any other cause. */
+    synchronized void addSpeedHold(String process, String why) {
+        put(new PossibleMove(process, ANY_FASTER_NODE), why, STAY_MILLIS);
+    }
+
+    boolean hasSpeedHold(String process) {
+        return refused(process, ANY_FASTER_NODE);
     }
 
     /** Stores that a process must stay for {@code millis}, unless it has another reason to stay. */

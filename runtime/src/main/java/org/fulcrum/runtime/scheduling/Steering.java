@@ -27,6 +27,7 @@ import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.balance.Situation;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -144,7 +145,8 @@ public final class Steering {
             List<KnownNode> candidates = others.stream()
                     .filter(k -> !excluded.contains(k.node().name()))
                     .toList();
-            List<Decision> decisions = Balance.decide(situation(candidates, rules), current);
+            List<Decision> decisions =
+                    SpeedHolds.decide(situation(candidates, rules), current, inputs.estimates()::hasSpeedHold);
             best = decisions.stream()
                     .filter(d -> !inputs.estimates().refused(d.process(), d.to()))
                     .toList();
@@ -158,12 +160,8 @@ public final class Steering {
         return best;
     }
 
-    private void carryOut(Decision decision) {
-        ProcessView process = processes.stream()
-                .filter(p -> p.id().equals(decision.process()))
-                .findFirst()
-                .orElseThrow();
-        MoveCause cause = switch (decision.cause()) {
+    static MoveCause causeOf(Decision decision) {
+        return switch (decision.cause()) {
             case PRIORITY -> MoveCause.PRIORITY;
             case MEMORY -> MoveCause.MEMORY;
             case OVERDUE -> MoveCause.OVERDUE;
@@ -172,6 +170,14 @@ public final class Steering {
             case SPEED -> MoveCause.SPEED;
             case DRAIN -> MoveCause.DRAIN;
         };
+    }
+
+    private void carryOut(Decision decision) {
+        ProcessView process = processes.stream()
+                .filter(p -> p.id().equals(decision.process()))
+                .findFirst()
+                .orElseThrow();
+        MoveCause cause = causeOf(decision);
         String why = describe(decision);
         LOG.info(
                 LogEvent.MOVE_DECIDED,
@@ -228,7 +234,9 @@ public final class Steering {
         Optional<Reason> processReason = refused.reasons().stream()
                 .filter(Reservation::dependsOnlyOnProcess)
                 .findFirst();
-        if (processReason.isPresent()) {
+        if (processReason.filter(Finding.HELD::causes).isPresent()) {
+            inputs.estimates().addSpeedHold(decision.process(), refused.describe());
+        } else if (processReason.isPresent()) {
             inputs.estimates()
                     .addStayReason(decision.process(), processReason.get().text());
         } else {
