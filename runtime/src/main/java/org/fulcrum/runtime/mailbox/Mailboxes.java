@@ -399,11 +399,20 @@ public final class Mailboxes {
         }
     }
 
+    /** Returns the identity of the file with a process's open mailbox, as {@link Arrival#files} has it. */
+    public Optional<Object> visibleIdentity(ProcessKey key, int uid) {
+        return visibleFile(key, uid).flatMap(Mailboxes::identityIfPresent);
+    }
+
     private static boolean isOneOf(Path file, Set<Object> files) {
+        return identityIfPresent(file).filter(files::contains).isPresent();
+    }
+
+    private static Optional<Object> identityIfPresent(Path file) {
         try {
-            return files.contains(identity(file));
+            return Optional.of(identity(file));
         } catch (IOException goneAlready) {
-            return false;
+            return Optional.empty();
         }
     }
 

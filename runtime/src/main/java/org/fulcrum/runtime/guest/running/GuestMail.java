@@ -76,6 +76,11 @@ public final class GuestMail {
         address.ifPresent(chosen -> mailboxes.assignToGuest(key, chosen));
     }
 
+    /** Stores that the body has created its own mailbox here, so that the file is removed with the body. */
+    void finishCreation() {
+        mailboxes.visibleIdentity(key, uid).ifPresent(created -> files = Set.of(created));
+    }
+
     /** Returns the program's own connection that a path names. Returns empty for any other path. */
     Optional<Connection> connection(String path) {
         return paths.connection(path)
@@ -113,7 +118,7 @@ public final class GuestMail {
         key = next;
     }
 
-    /** Returns whether the body had a mailbox when it arrived. */
+    /** Returns whether the body has brought or created a mailbox. */
     public boolean hasMailbox() {
         return !files.isEmpty();
     }

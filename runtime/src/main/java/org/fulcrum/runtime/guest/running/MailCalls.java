@@ -131,6 +131,9 @@ final class MailCalls implements CallHandler {
             return notifications.answer(id, opened);
         }
         try {
+            if ((flags & O_CREAT) != 0) {
+                mail.finishCreation();
+            }
             return install(id, (int) opened) || notifications.answer(id, -Errno.EMFILE);
         } finally {
             Descriptors.close((int) opened);
