@@ -60,8 +60,9 @@ def measure(pid):
     return pause / write, (pause + sync) / write, restore / read
 
 
-subprocess.run(["criu", "--version"], check=True)
+version = subprocess.check_output(["criu", "--version"], text=True).split()[1]
 program = start_program()
 samples = [measure(program.pid) for _ in range(SAMPLES)]
+print(f"| CRIU {version}, 1 GiB | median ratio | range | samples |\n|---|---:|---:|---:|")
 for name, ratios in zip(["pause / dd", "dump and sync / dd", "restore / read"], zip(*samples)):
-    print(f"{name}: median {statistics.median(ratios):.2f}, from {min(ratios):.2f} to {max(ratios):.2f}")
+    print(f"| {name} | {statistics.median(ratios):.2f} | {min(ratios):.2f} – {max(ratios):.2f} | {SAMPLES} |")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the figures of CRIU that docs/benchmarks.md shows. Requires root. The first run installs a small Debian 13 into
+# Measures CRIU, and writes results/criu.md. Requires root. The first run installs a small Debian 13 into
 # the cache of the labs.
 set -euo pipefail
 
@@ -22,4 +22,7 @@ unshare --mount --pid --net --fork --kill-child sh -ec '
   pivot_root . mnt
   cd /
   umount -l /mnt
-  exec /usr/bin/python3 /tmp/criu.py' "$root" "$scratch"
+  exec /usr/bin/python3 /tmp/criu.py' "$root" "$scratch" >"$scratch/table"
+model=$(sed -n '/^model name/{s/.*: //p;q}' /proc/cpuinfo)
+printf '\nMeasured %s on %s processors (%s), Linux %s.\n' "$(date -u +%FT%TZ)" "$(nproc)" "$model" "$(uname -r)" |
+  cat "$scratch/table" - | tee "$here/results/criu.md"
