@@ -17,6 +17,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "call_source.h"
 #include "calls.h"
 #include "changes.h"
 #include "lease.h"
@@ -59,9 +60,9 @@ static bool await_input(int fd, int64_t timeout_millis)
 static bool serve_call(void)
 {
 	struct seccomp_notif_resp answer = {.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-	struct seccomp_notif call = {0};
+	struct seccomp_notif call;
 
-	if (ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0)
+	if (!call_source_take(&call))
 		return false;
 	answer.id = call.id;
 	pthread_mutex_lock(&lock);
@@ -91,7 +92,7 @@ static int64_t check_files(bool *is_undecided)
 	undo_log_sync();
 	pthread_mutex_unlock(&lock);
 	used = (clock_nanos(CLOCK_THREAD_CPUTIME_ID) - used) * PAUSE_PER_CPU_TIME / MILLI_NANOS;
-	return MIN(MAX_PAUSE_MILLIS, MAX(used, await_input(GUARD_LISTENER, 0) ? (now_millis() - start) * PAUSE_PER_DELAY : 0));
+	return MIN(MAX_PAUSE_MILLIS, MAX(used, await_input(call_source_descriptor(), 0) ? (now_millis() - start) * PAUSE_PER_DELAY : 0));
 }
 
 /* A check follows each call soon. Without calls, the pauses grow. */
@@ -100,7 +101,7 @@ static void *serve_calls(void *unused)
 	int64_t pause = MIN_PAUSE_MILLIS, due = 0, allowed = 0;
 
 	for (;;) {
-		if (await_input(GUARD_LISTENER, MAX(due, allowed) - now_millis()) && serve_call()) {
+		if (await_input(call_source_descriptor(), MAX(due, allowed) - now_millis()) && serve_call()) {
 			pause = MIN_PAUSE_MILLIS;
 			due = MIN(due, now_millis() + pause);
 		}
@@ -257,6 +258,7 @@ void guard_run(char *words, long count)
 	while (count-- > FIXED_WORDS)
 		target_ignore(next_word(&words));
 	tracer_start(keeper);
+	process_for_descendants(keeper, call_source_note_process);
 	if (pthread_create(&thread, NULL, serve_calls, NULL) != 0)
 		_exit(EX_OSERR);
 	while (sources[0].revents == 0) {

@@ -9,11 +9,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/vfs.h>
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "node_paths.h"
 #include "processes.h"
 #include "support.h"
 #include "undo_log.h"
@@ -70,6 +72,14 @@ static bool is_on(int fd, long type)
 	struct statfs system;
 
 	return fstatfs(fd, &system) == 0 && system.f_type == type;
+}
+
+/* A checkpoint has the files of a container's own tmpfs. An image and the kernel's file systems have nothing to roll back. */
+static bool needs_no_name(int fd)
+{
+	struct statfs system;
+
+	return fstatfs(fd, &system) == 0 && (system.f_type == TMPFS_MAGIC || system.f_type == PROC_SUPER_MAGIC || (system.f_flags & ST_RDONLY) != 0);
 }
 
 static bool read_link(int directory, const char *name, char *text)
@@ -217,12 +227,12 @@ static void complete(struct target *target, int opened, const struct stat *expec
 		undo_log_give_up("the status of %s cannot be read: %s", target->path, strerror(errno));
 	else if (expects_directory ? has_directory && is_same(&target->directory, expected) : exists && is_same(&target->status, expected))
 		target->state = exists ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
-	else if (!is_on(opened, TMPFS_MAGIC))
+	else if (!needs_no_name(opened))
 		undo_log_give_up("it changes %s, which is another file outside of its container", target->path);
 }
 
 /* Returns false unless the descriptor is a regular file or a directory that has a name. */
-static bool find_path(struct target *target, int fd, struct stat *status)
+static bool find_path(struct target *target, pid_t tid, int fd, struct stat *status)
 {
 	char link[32];
 
@@ -233,14 +243,9 @@ static bool find_path(struct target *target, int fd, struct stat *status)
 		undo_log_give_up("it changes a file whose path is too long");
 		return false;
 	}
+	if (*target->path == '/' && !node_path_names(target->path, status) && !needs_no_name(fd))
+		node_path_translate(target->path, tid, fd, status);
 	return *target->path == '/';
-}
-
-static bool is_name_of(const char *path, const struct stat *file)
-{
-	struct stat named;
-
-	return lstat(path, &named) == 0 && is_same(&named, file);
 }
 
 /*
@@ -251,20 +256,20 @@ static bool confirm_name(char *path, const struct stat *file)
 {
 	char *mark = path + strlen(path) - strlen(deleted_mark);
 
-	if (mark <= path || strcmp(mark, deleted_mark) != 0 || is_name_of(path, file))
+	if (mark <= path || strcmp(mark, deleted_mark) != 0 || node_path_names(path, file))
 		return true;
-	if (!is_name_of(strndupa(path, (size_t)(mark - path)), file))
+	if (!node_path_names(strndupa(path, (size_t)(mark - path)), file))
 		return false;
 	*mark = '\0';
 	return true;
 }
 
 /* Takes over the descriptor. */
-static void find_open_file(struct target *target, int fd)
+static void find_open_file(struct target *target, pid_t tid, int fd)
 {
 	struct stat status;
 
-	if (find_path(target, fd, &status) && !is_ignored(target->path, fd)) {
+	if (find_path(target, tid, fd, &status) && !is_ignored(target->path, fd)) {
 		target->status = status;
 		if (confirm_name(target->path, &status))
 			complete(target, fd, &status, false);
@@ -293,15 +298,26 @@ void target_of_link(struct target *target, pid_t tid, const char *link)
 
 	target->state = TARGET_IGNORED;
 	if (fd >= 0)
-		find_open_file(target, fd);
+		find_open_file(target, tid, fd);
 }
 
-static void find_name(struct target *target, int directory, const char *name)
+static bool is_mount_point(int directory, const char *name)
+{
+	struct statx status;
+
+	return statx(directory, name, AT_SYMLINK_NOFOLLOW | AT_STATX_DONT_SYNC, 0, &status) == 0 &&
+	       (status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
+static void find_name(struct target *target, pid_t tid, int directory, const char *name)
 {
 	if (fstatat(directory, name, &target->status, AT_SYMLINK_NOFOLLOW) != 0)
 		target->status = (struct stat){0};
 	target->is_pipe = S_ISFIFO(target->status.st_mode);
-	if (strlen(name) > NAME_MAX || !find_path(target, directory, &target->directory))
+	/* A container can bind a single file, whose directory is another one on the node. */
+	if (S_ISREG(target->status.st_mode) && is_mount_point(directory, name))
+		return find_open_file(target, tid, openat(directory, name, O_PATH | O_CLOEXEC));
+	if (strlen(name) > NAME_MAX || !find_path(target, tid, directory, &target->directory))
 		return;
 	strcat(strcat(target->path, target->path[1] == '\0' ? "" : "/"), name);
 	if (is_ignored(target->path, directory))
@@ -353,14 +369,14 @@ static void walk(struct target *target, pid_t tid, int at, const char *path, boo
 				close(at);
 			return;
 		} else if (is_last && !is_link && strcmp(name, ".") != 0 && strcmp(name, "..") != 0) {
-			find_name(target, at, name);
+			find_name(target, tid, at, name);
 			at = replace(at, -1);
 		} else {
 			at = replace(at, openat(at, name, O_PATH | O_CLOEXEC));
 		}
 	}
 	if (at >= 0)
-		find_open_file(target, at);
+		find_open_file(target, tid, at);
 }
 
 void target_of_path(struct target *target, pid_t tid, int directory, const char *path, bool follows)
