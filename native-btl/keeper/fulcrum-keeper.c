@@ -3,6 +3,7 @@
  *
  *   fulcrum-keeper agent PID FD   executes system calls for the runtime PID, over that runtime's socket FD
  *   fulcrum-keeper stub JOB MASK  stands in for a job at its first home (stub.c)
+ *   fulcrum-keeper starter PROGRAM SERVER   replaces the starter of an Apptainer container (starter.c)
  *
  * The runtime builds a job from agents: they become the keeper, the processes, the pumps (pump.c) and the guard
  * (../guard). An agent ends when its socket closes. So an unfinished job disappears with the runtime.
@@ -28,12 +29,13 @@
 #include "../guard/guard.h"
 #include "pump.h"
 #include "signals.h"
+#include "starter.h"
 #include "stub.h"
 
 /* These numbers are also in Agent.java. */
 enum { CHANNEL = 0, DATA_BYTES = 64 << 10 };
 enum { ORDER_ADDRESS = -1, ORDER_FORK = -2, ORDER_KEEP = -3, ORDER_PUMP = -4, ORDER_HOLD = -5, ORDER_EXECUTE = -6 };
-enum { ORDER_FILTER = -7, ORDER_GUARD = -8 };
+enum { ORDER_FILTER = -7, ORDER_GUARD = -8, ORDER_STARTER = -9 };
 enum { MAX_ARGUMENTS = 63 };
 
 /* A request. The answer has the same size, with the result in place of the number. */
@@ -137,6 +139,8 @@ static void serve(void)
 			keep((pid_t)a[0], (int)a[1], (int)a[2]);
 		if (number == ORDER_GUARD)
 			guard_run((char *)a[0], a[1]);
+		if (number == ORDER_STARTER)
+			starter_replace((pid_t)a[0], (pid_t)a[1], (const int *)a[2], (int)a[3]);
 		if (number == ORDER_HOLD)
 			hold();
 		if (number == ORDER_EXECUTE)
@@ -153,6 +157,8 @@ int main(int argc, char **argv)
 
 	if (argc == 4 && strcmp(argv[1], "stub") == 0)
 		stub_run(strtoull(argv[3], NULL, 16));
+	if (argc == 4 && strcmp(argv[1], "starter") == 0)
+		starter_run(atoi(argv[2]), atoi(argv[3]));
 	if (argc != 4 || strcmp(argv[1], "agent") != 0)
 		errx(EX_USAGE, "only the daemon uses this program; use `fulcrum migrate --job`");
 	setsid();

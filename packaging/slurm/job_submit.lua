@@ -59,6 +59,8 @@ local wishes = {
         loss = "will end at its time limit"},
     {option = "network", variable = "FULCRUM_NETWORK", accepts = is_switch, example = "on", default = "on",
         loss = "will have no job network"},
+    {option = "reset", variable = "FULCRUM_RESET", example = "HOST:PORT", separator = ",",
+        accepts = function(text) return text:find("^[%w%s%[%]_.,:/-]+$") end},
     {option = "resume", variable = "FULCRUM_RESUME", example = "JOB", loss = "will not continue the stored job",
         accepts = function(text) return text:find("^j%-%w+$") end},
     {option = "proxy", variable = "FULCRUM_PROXY", accepts = is_switch, example = "off"},
@@ -103,7 +105,7 @@ local function read_options(text, values)
         local option, value = word:match("^%-%-([^=]*)=(.*)$")
         local wish = wish_named(option or word:match("^%-%-(.*)$"))
         if not wish then
-            return word .. " is unknown; use --protect, --protect-except, --total-time, --network, --resume or off"
+            return word .. " is unknown; use --protect, --protect-except, --total-time, --network, --reset, --resume or off"
         end
         value = value or words[1] and not words[1]:find("^%-%-") and table.remove(words, 1) or wish.default or ""
         if value == "" or wish.accepts and not wish.accepts(value) then

@@ -24,7 +24,13 @@ public sealed interface JobOrder<R> {
     }
 
     /** Checks a migration. {@code to} is a node, {@code best}, {@link MoveCost#STORAGE}, or empty for any node. */
-    record Explain(JobKey job, boolean isForAllParts, String to, boolean nohup, boolean allowsCpuMismatch)
+    record Explain(
+            JobKey job,
+            boolean isForAllParts,
+            String to,
+            boolean nohup,
+            boolean allowsCpuMismatch,
+            boolean resetsConnections)
             implements JobOrder<Verdict> {
         @Override
         public Class<Verdict> resultType() {
@@ -33,11 +39,12 @@ public sealed interface JobOrder<R> {
     }
 
     /** Migrates one part. The wanted pause is 0 for that of the policy. */
-    record Migrate(JobKey job, String to, boolean nohup, boolean allowsCpuMismatch, int pauseMillis)
+    record Migrate(
+            JobKey job, String to, boolean nohup, boolean allowsCpuMismatch, int pauseMillis, boolean resetsConnections)
             implements Transfer {}
 
     /** Stores a job. If one part stays on its node, the others resume. */
-    record Hibernate(JobKey job, boolean isForAllParts, boolean nohup) implements Transfer {}
+    record Hibernate(JobKey job, boolean isForAllParts, boolean nohup, boolean resetsConnections) implements Transfer {}
 
     /** Writes a checkpoint of a protected job. */
     record Checkpoint(JobKey job) implements Transfer {}

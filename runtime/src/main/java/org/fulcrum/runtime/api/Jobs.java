@@ -45,17 +45,17 @@ public interface Jobs {
 
     /** Checks whether a job can get a new home. The node {@link MoveCost#STORAGE} stands for a hibernation. */
     default CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return send(new JobOrder.Explain(job, false, to.word(), false, false));
+        return send(new JobOrder.Explain(job, false, to.word(), false, false, false));
     }
 
     /** Gives a job a new home. */
     default CompletableFuture<MoveResult> move(JobKey job, Destination to) {
-        return send(new JobOrder.Migrate(job, to.word(), false, false, 0));
+        return send(new JobOrder.Migrate(job, to.word(), false, false, 0, false));
     }
 
     /** Stores a job in the checkpoint directory. With {@code nohup}, the job loses the streams of its caller. */
     default CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
-        return send(new JobOrder.Hibernate(job, false, nohup));
+        return send(new JobOrder.Hibernate(job, false, nohup, false));
     }
 
     /** Lets a stored job continue on a node. A job of Slurm takes only {@link Destination.Best}. */

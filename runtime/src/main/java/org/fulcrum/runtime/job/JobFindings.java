@@ -28,6 +28,11 @@ public final class JobFindings {
         add(kind.blocker(text), pid);
     }
 
+    /** Adds the blocker for a process that has probably ended during its examination. */
+    public void blockUnreadable(int pid, Exception failure) {
+        block(Obstacle.BUSY, pid, "it could not be examined (" + failure.getMessage() + "); try again");
+    }
+
     /** Adds a warning. With the pid 0, it concerns the whole job. */
     public void warn(Obstacle kind, int pid, String text) {
         add(kind.warning(text), pid);

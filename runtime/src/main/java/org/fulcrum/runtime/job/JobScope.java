@@ -30,6 +30,7 @@ public record JobScope(
         int mountModel,
         List<String> scratchDirectories,
         boolean nohup,
+        ResetRules resets,
         String outputName,
         String relayPrefix,
         Optional<PartLink> link,

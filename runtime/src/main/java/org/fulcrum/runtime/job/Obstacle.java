@@ -21,6 +21,7 @@ public enum Obstacle {
     PID_FILE,
     PROCESS,
     REFUSED,
+    RESET,
     RESTART,
     SCRATCH,
     SLURM,

@@ -174,7 +174,8 @@ final class JobDrain {
 
     private static JobMoves.Options options(JobDrainOrder order, Job job, double partOfTime) {
         return new JobMoves.Options(
-                order.frees(job.id()), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN);
+                        order.frees(job.id()), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN)
+                .withResets(order.resetsConnections());
     }
 
     /** A stream that still needs this node is a need and no warning, and {@code --nohup} frees streams on purpose. */

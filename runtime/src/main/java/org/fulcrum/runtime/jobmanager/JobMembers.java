@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.container.ApptainerProcesses;
 import org.fulcrum.runtime.lifecycle.JobSize;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -109,7 +110,9 @@ final class JobMembers {
             return Set.of();
         }
         Set<Integer> members = withDescendants(ProcFs.children(job.keeperPid()));
-        members.removeIf(pid -> pid != job.firstPid() && haveSameProgram(pid, job.keeperPid()));
+        members.removeIf(pid -> pid != job.firstPid()
+                && haveSameProgram(pid, job.keeperPid())
+                && !ApptainerProcesses.isReplacement(pid));
         return members;
     }
 

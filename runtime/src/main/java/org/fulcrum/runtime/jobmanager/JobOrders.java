@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.container.ApptainerProcesses;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.jobmanager.survey.SiteJobs;
 import org.fulcrum.runtime.lifecycle.JobController;
@@ -49,7 +50,8 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
 
     MoveResult hibernate(JobRequest.Hibernate request, Caller caller) throws OperatorException {
         Job job = movableJob(request.job(), request.pid(), caller);
-        JobMoves.Options options = new JobMoves.Options(request.nohup(), false, MoveTiming.DEFAULT, MoveCause.ORDER);
+        JobMoves.Options options = new JobMoves.Options(request.nohup(), false, MoveTiming.DEFAULT, MoveCause.ORDER)
+                .withResets(request.resetsConnections());
         return mover.move(new JobMover.Order(job, Job.STORAGE, options, caller.toString(), JobMover.Origin.PERSON, ""));
     }
 
@@ -127,7 +129,9 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
     Job movableJob(String id, int firstPid, Caller caller) throws OperatorException {
         Job job = controlledJob(id, firstPid, caller);
         if (caller.role() != Role.ADMIN
-                && registry.members(job).stream().anyMatch(pid -> Privileges.exceedOwner(pid, job.uid()))) {
+                && registry.members(job).stream()
+                        .anyMatch(
+                                pid -> Privileges.exceedOwner(pid, job.uid()) && !ApptainerProcesses.isStarter(pid))) {
             throw new OperatorException(
                     "privileged",
                     "a process of job " + job.id() + " has more rights than its user; ask an administrator");
@@ -149,6 +153,7 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
 
     private static JobMoves.Options options(JobRequest.Move request, int pauseMillis) {
         return new JobMoves.Options(
-                request.nohup(), request.allowsCpuMismatch(), MoveTiming.ofPause(pauseMillis), MoveCause.ORDER);
+                        request.nohup(), request.allowsCpuMismatch(), MoveTiming.ofPause(pauseMillis), MoveCause.ORDER)
+                .withResets(request.resetsConnections());
     }
 }

@@ -184,6 +184,7 @@ record JobRequests(
                 options.hibernates(),
                 Set.of(),
                 options.onlyCloses(),
-                options.keepSeconds());
+                options.keepSeconds(),
+                options.resetsConnections());
     }
 }

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.archive.JobSource;
 import org.fulcrum.runtime.archive.NodeArchive;
 import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.input.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobHome;
@@ -340,6 +341,11 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     @Override
     public List<String> scratchDirectories() {
         return parts.rules.get().scratchDirectories();
+    }
+
+    @Override
+    public PeerList resetPeers() {
+        return parts.rules.get().resetPeers();
     }
 
     @Override

@@ -47,7 +47,8 @@ public final class ProtectionStarts {
                     Obstacle.MAPPING,
                     Obstacle.MEMORY,
                     Obstacle.PID_FILE,
-                    Obstacle.START_TIME));
+                    Obstacle.START_TIME),
+            false);
 
     private final JobPorts ports;
     private final ImageSteps images;

@@ -147,7 +147,8 @@ record RebootRequests(Membership membership) {
                                                         false,
                                                         plan.hibernates(),
                                                         false,
-                                                        plan.hibernates() ? keepSeconds : 0),
+                                                        plan.hibernates() ? keepSeconds : 0,
+                                                        false),
                                         plan.reason()),
                                 caller);
             case RESERVE -> send(node.name(), JobRequest.Reboot.Step.RESERVE, "", caller);

@@ -93,7 +93,8 @@ public final class AvailabilityFile {
                                     .map(line -> line.value().strip())
                                     .filter(number -> number.matches("[0-9]{1,9}"))
                                     .map(Integer::parseInt)
-                                    .orElse(0)));
+                                    .orElse(0),
+                            lines.get("reset.connections").isPresent()));
         } catch (InvalidFileException unreadable) {
             return Optional.empty();
         }
@@ -106,6 +107,8 @@ public final class AvailabilityFile {
         jobs.flatMap(JobDrainOrder::deadline).ifPresent(time -> properties.setProperty("deadline", time.toString()));
         jobs.filter(JobDrainOrder::hibernates).ifPresent(_ -> properties.setProperty("hibernate", "yes"));
         jobs.filter(JobDrainOrder::onlyCloses).ifPresent(_ -> properties.setProperty("only.closes", "yes"));
+        jobs.filter(JobDrainOrder::resetsConnections)
+                .ifPresent(_ -> properties.setProperty("reset.connections", "yes"));
         jobs.map(JobDrainOrder::keepSeconds)
                 .filter(seconds -> seconds > 0)
                 .ifPresent(seconds -> properties.setProperty("keep.seconds", seconds.toString()));

@@ -23,7 +23,8 @@ public record JobDrainOrder(
         boolean hibernates,
         Set<String> freed,
         boolean onlyCloses,
-        int keepSeconds) {
+        int keepSeconds,
+        boolean resetsConnections) {
     private static final int MAX_FREED = 4096;
     private static final Pattern SUBJECT = Pattern.compile("[^\\s,]{1,100}");
 
@@ -34,7 +35,7 @@ public record JobDrainOrder(
 
     /** Creates an order that frees no single job. */
     public JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean hibernates) {
-        this(nohup, deadline, hibernates, Set.of(), false, 0);
+        this(nohup, deadline, hibernates, Set.of(), false, 0, false);
     }
 
     /** Returns whether a job may lose its terminal and its pipes. */
@@ -58,6 +59,6 @@ public record JobDrainOrder(
         }
         Set<String> more = new HashSet<>(freed);
         more.add(subject);
-        return new JobDrainOrder(nohup, deadline, hibernates, more, onlyCloses, keepSeconds);
+        return new JobDrainOrder(nohup, deadline, hibernates, more, onlyCloses, keepSeconds, resetsConnections);
     }
 }

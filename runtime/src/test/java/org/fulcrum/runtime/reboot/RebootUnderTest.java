@@ -81,9 +81,10 @@ public final class RebootUnderTest {
                         plan.hibernates(),
                         Set.of(),
                         false,
-                        plan.hibernates() ? KEEP_SECONDS : 0)));
+                        plan.hibernates() ? KEEP_SECONDS : 0,
+                        false)));
             case CLOSE ->
-                host.setDrain(Optional.of(new JobDrainOrder(false, Optional.empty(), false, Set.of(), true, 0)));
+                host.setDrain(Optional.of(new JobDrainOrder(false, Optional.empty(), false, Set.of(), true, 0, false)));
             case RESTORE -> host.setDrain(Optional.empty());
             case RESTART -> host.reboot();
             case RELEASE -> host.releaseRooms();

@@ -21,7 +21,9 @@ public enum ObstacleKind {
     CLOSED_PARTITION("job-slurm", "closed partition", "open the partition"),
     NO_STORAGE("job-storage", "no checkpoint directory", "set checkpoint.directory"),
     OUTSIDE_CONNECTION(
-            "job-outsider", "TCP connection that leaves the job", "let the program close its connections between uses"),
+            "job-outsider",
+            "TCP connection that leaves the job",
+            "if the program reconnects, list its peer in network.reset or FULCRUM_RESET"),
     OUTSIDER(
             "job-outsider",
             "file, socket or memory that another process uses too",
@@ -34,10 +36,7 @@ public enum ObstacleKind {
             "job-local-file",
             "file or directory on a local disk",
             "use shared storage, or add the disk to run.scratch"),
-    OTHER_SOCKET(
-            "job-descriptor",
-            "connected UDP socket, or a socket of another protocol",
-            "let the program close the socket between uses"),
+    OTHER_SOCKET("job-descriptor", "socket that depends on its node", "let the program close the socket between uses"),
     DEVICE("job-descriptor", "open device", Remedies.WAIT),
     IO_URING("job-mapping", "io_uring", "start Julia and Node.js with UV_USE_IO_URING=0"),
     KERNEL_MAPPING("job-mapping", "mapped device, huge pages or native AIO", Remedies.WAIT),

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.cli.job.JobDrainCommand;
+import org.fulcrum.runtime.cli.job.ResetOption;
 import org.fulcrum.runtime.cli.text.CommandException;
 import org.fulcrum.runtime.cli.text.DurationConverter;
 import org.fulcrum.runtime.cli.text.ExitStatus;
@@ -23,6 +24,7 @@ import org.fulcrum.runtime.input.Durations;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -83,6 +85,9 @@ public final class DrainVerb extends StandingVerb {
     @Option(names = "--nohup", description = "With --jobs: free the jobs from terminals and pipes of the node.")
     private boolean nohup;
 
+    @Mixin
+    private final ResetOption resets = new ResetOption();
+
     @Option(
             names = "--hibernate",
             description = "With --jobs: store the jobs for which no node has room. They resume by themselves.")
@@ -90,8 +95,8 @@ public final class DrainVerb extends StandingVerb {
 
     @Override
     protected int run(LocalClient local) throws IOException {
-        if (!jobs && (nohup || deadline != null)) {
-            return fail(ExitStatus.USAGE, "--deadline and --nohup require --jobs");
+        if (!jobs && (nohup || resets.isSet() || deadline != null)) {
+            return fail(ExitStatus.USAGE, "--reset-connections, --deadline and --nohup require --jobs");
         }
         if (!jobs && hibernate) {
             return fail(ExitStatus.USAGE, "--hibernate requires --jobs");
@@ -111,7 +116,7 @@ public final class DrainVerb extends StandingVerb {
             local.close(); // each request has its own connection, so that the wait survives a restart
         }
         Function<String, JobDrainCommand> ofJobs =
-                node -> new JobDrainCommand(this, node, reason, nohup, hibernate, deadlineSeconds);
+                node -> new JobDrainCommand(this, node, reason, nohup, hibernate, deadlineSeconds, resets.isSet());
         if (plan) {
             return forEach(nodes, node -> jobs ? ofJobs.apply(node).printPlan() : plan(local, node));
         }

@@ -157,7 +157,8 @@ public final class RebootVerb extends Verb {
             return ExitStatus.REFUSED;
         }
         warn("each node's plan assumes that the previous node is idle, and that all others are as they are now");
-        Function<String, JobDrainCommand> drain = node -> new JobDrainCommand(this, node, reason, false, hibernate, 0);
+        Function<String, JobDrainCommand> drain =
+                node -> new JobDrainCommand(this, node, reason, false, hibernate, 0, false);
         Map<String, JsonObject> answers = new LinkedHashMap<>();
         for (String node : order.nodes()) {
             answers.put(node, drain.apply(node).askForPlan(order.nodes()));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param to null for only the checks that need no target
  */
-public record DryRun(Verb verb, LocalClient node, @Nullable String to, boolean nohup) {
+public record DryRun(Verb verb, LocalClient node, @Nullable String to, boolean nohup, boolean resetsConnections) {
     /** Prints a verdict per program, and returns the exit status. */
     public int check(Targets programs, Predicate<String> isJob) throws IOException {
         return verb.forEach(programs, id -> explain(id, isJob.test(id), programs.isList() ? id + " " : ""));
@@ -56,6 +56,7 @@ public record DryRun(Verb verb, LocalClient node, @Nullable String to, boolean n
         JsonObject request = Verb.request(job ? "job-explain" : "explain");
         request.addProperty(job ? "job" : "process", process);
         request.addProperty("nohup", nohup);
+        request.addProperty("resetConnections", resetsConnections);
         if (to != null) {
             request.addProperty("to", to);
         }

@@ -41,6 +41,9 @@ public final class HibernateVerb extends MovingVerb {
     @Option(names = "--nohup", description = "Free the job from the terminals and pipes of its caller.")
     private boolean nohup;
 
+    @Mixin
+    private final ResetOption resets = new ResetOption();
+
     @Option(
             names = "--all",
             description = "Close all nodes and store all jobs, for a planned power-off. Requires the role operator.")
@@ -57,19 +60,21 @@ public final class HibernateVerb extends MovingVerb {
     @Override
     protected int run(LocalClient node) throws IOException {
         if (all && (!words.isEmpty() || filter.isSet() || dryRun)) {
-            throw CommandException.usage("--all takes only --nohup; `fulcrum hibernate all --dry-run` checks all jobs");
+            throw CommandException.usage(
+                    "--all takes only --nohup and --reset-connections; `fulcrum hibernate all --dry-run` checks all jobs");
         }
         if (all) {
-            return new PowerOffCommand(this, node).hibernate(nohup);
+            return new PowerOffCommand(this, node).hibernate(nohup, resets.isSet());
         }
         Targets jobs = filter.jobTargets(this, node, words);
         if (dryRun) {
-            return new DryRun(this, node, Job.STORAGE, nohup).check(jobs, _ -> true);
+            return new DryRun(this, node, Job.STORAGE, nohup, resets.isSet()).check(jobs, _ -> true);
         }
         return moveEach(jobs, true, job -> {
             JsonObject request = request("job-hibernate");
             request.addProperty("job", job);
             request.addProperty("nohup", nohup);
+            request.addProperty("resetConnections", resets.isSet());
             return send(node, request, "job " + job + " is stored already");
         });
     }

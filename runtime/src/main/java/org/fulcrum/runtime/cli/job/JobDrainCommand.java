@@ -19,7 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineSeconds time until the machine is switched off; 0 for no deadline
  */
 public record JobDrainCommand(
-        Verb verb, String node, String reason, boolean nohup, boolean hibernates, long deadlineSeconds) {
+        Verb verb,
+        String node,
+        String reason,
+        boolean nohup,
+        boolean hibernates,
+        long deadlineSeconds,
+        boolean resetsConnections) {
     private static final long POLL_NANOS = 100_000_000;
     private static final long STALL_SECONDS = 60;
 
@@ -170,6 +176,7 @@ public record JobDrainCommand(
         request.addProperty("node", node);
         request.addProperty("reason", reason);
         request.addProperty("nohup", nohup);
+        request.addProperty("resetConnections", resetsConnections);
         request.addProperty("hibernate", hibernates);
         request.addProperty("deadlineSeconds", deadlineSeconds);
         return request;

@@ -65,7 +65,7 @@ record PowerOffCommand(Verb verb, LocalClient local) {
     }
 
     /** Stores all jobs, and returns the exit status when all nodes can be switched off. */
-    int hibernate(boolean nohup) throws IOException {
+    int hibernate(boolean nohup, boolean resetsConnections) throws IOException {
         Map<String, JsonObject> nodes = availabilities();
         Map<String, JobDrainCommand> drains = new LinkedHashMap<>();
         nodes.forEach((node, availability) -> drains.put(
@@ -78,7 +78,8 @@ record PowerOffCommand(Verb verb, LocalClient local) {
                                 : availability.get("reason").getAsString(),
                         nohup,
                         true,
-                        0)));
+                        0,
+                        resetsConnections)));
         // All nodes close first. Otherwise jobs would migrate, and Slurm would start new ones.
         for (JobDrainCommand drain : drains.values()) {
             JsonObject request = drain.request("job-drain");

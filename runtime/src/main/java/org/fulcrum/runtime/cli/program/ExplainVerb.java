@@ -3,6 +3,7 @@ package org.fulcrum.runtime.cli.program;
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.runtime.cli.job.DryRun;
+import org.fulcrum.runtime.cli.job.ResetOption;
 import org.fulcrum.runtime.cli.select.NodeNames;
 import org.fulcrum.runtime.cli.select.ProcessFilter;
 import org.fulcrum.runtime.cli.select.ProgramWords;
@@ -43,6 +44,9 @@ public final class ExplainVerb extends Verb {
     @Option(names = "--nohup", description = "Detach a job from the terminals and pipes of its old node.")
     private boolean nohup;
 
+    @Mixin
+    private final ResetOption resets = new ResetOption();
+
     @Override
     protected int run(LocalClient node) throws IOException {
         NodeNames nodes = NodeNames.of(node);
@@ -51,9 +55,9 @@ public final class ExplainVerb extends Verb {
         String to = hasTarget ? nodes.resolveDestination(words.getLast()) : null;
         List<String> programs = words.subList(0, words.size() - (hasTarget ? 1 : 0));
         Targets targets = filter.targets(this, node, programs);
-        if (nohup && !targets.names().stream().allMatch(filter::meansJob)) {
-            return fail(ExitStatus.USAGE, "--nohup requires --job");
+        if ((nohup || resets.isSet()) && !targets.names().stream().allMatch(filter::meansJob)) {
+            return fail(ExitStatus.USAGE, (nohup ? "--nohup" : "--reset-connections") + " requires --job");
         }
-        return new DryRun(this, node, to, nohup).check(targets, filter::meansJob);
+        return new DryRun(this, node, to, nohup, resets.isSet()).check(targets, filter::meansJob);
     }
 }

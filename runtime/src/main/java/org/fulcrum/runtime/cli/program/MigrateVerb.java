@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.fulcrum.runtime.cli.job.DryRun;
 import org.fulcrum.runtime.cli.job.MovingVerb;
+import org.fulcrum.runtime.cli.job.ResetOption;
 import org.fulcrum.runtime.cli.select.JobFilter;
 import org.fulcrum.runtime.cli.select.NodeNames;
 import org.fulcrum.runtime.cli.select.ProcessFilter;
@@ -84,6 +85,9 @@ public final class MigrateVerb extends MovingVerb {
     @Option(names = "--nohup", description = "Detach a job from the terminals and pipes of its old node.")
     private boolean nohup;
 
+    @Mixin
+    private final ResetOption resets = new ResetOption();
+
     @Option(
             names = "--pause",
             paramLabel = "TIME",
@@ -107,11 +111,11 @@ public final class MigrateVerb extends MovingVerb {
         Set<String> arrived = new HashSet<>();
         Targets targets =
                 filter.usesWords(programs) ? ProgramWords.resolve(this, node, programs) : select(node, to, arrived);
-        if (nohup && !targets.names().stream().allMatch(filter::meansJob)) {
-            return fail(ExitStatus.USAGE, "--nohup requires --job");
+        if ((nohup || resets.isSet()) && !targets.names().stream().allMatch(filter::meansJob)) {
+            return fail(ExitStatus.USAGE, (nohup ? "--nohup" : "--reset-connections") + " requires --job");
         }
         if (dryRun) {
-            return new DryRun(this, node, to, nohup).check(targets, filter::meansJob);
+            return new DryRun(this, node, to, nohup, resets.isSet()).check(targets, filter::meansJob);
         }
         return moveEach(
                 targets,
@@ -152,6 +156,7 @@ public final class MigrateVerb extends MovingVerb {
         JsonObject request = request(job ? "job-migrate" : "migrate");
         request.addProperty(job ? "job" : "process", process);
         request.addProperty("nohup", nohup);
+        request.addProperty("resetConnections", resets.isSet());
         request.addProperty("to", to);
         request.addProperty("wait", wait);
         request.addProperty("allowCpuMismatch", allowCpuMismatch);

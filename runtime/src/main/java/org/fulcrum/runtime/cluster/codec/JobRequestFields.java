@@ -13,6 +13,7 @@ import org.fulcrum.runtime.wire.JobOrderCodec;
 /** A {@link JobRequest} on the wire. All kinds have the same fields there, because release 0.2 reads them so. */
 record JobRequestFields(Kind kind, String job, int pid, String text, int number, boolean first, boolean second) {
     private static final String ONLY_CLOSES = "close";
+    private static final String WITH_RESETS = "reset";
     private static final List<Kind> KINDS = List.of(Kind.values());
     private static final List<MoveCause> CAUSES = List.of(MoveCause.values());
     private static final List<JobRequest.Reboot.Step> STEPS = List.of(JobRequest.Reboot.Step.values());
@@ -47,7 +48,9 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
         STORE_PARTS,
         CHECKPOINT,
         LEAD,
-        READINESS
+        READINESS,
+        EXPLAIN_WITH_RESETS,
+        MIGRATE_WITH_RESETS
     }
 
     private JobRequestFields(Kind kind, String job, String text) {
@@ -61,7 +64,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
     private JobRequestFields(Kind kind, JobRequest.DrainOptions drain, String text) {
         this(
                 kind,
-                drain.onlyCloses() ? ONLY_CLOSES : "",
+                drain.onlyCloses() ? ONLY_CLOSES : drain.resetsConnections() ? WITH_RESETS : "",
                 drain.keepSeconds(),
                 text,
                 drain.deadlineSeconds(),
@@ -74,8 +77,14 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case JobRequest.Lead r -> new JobRequestFields(Kind.LEAD, "", JobOrderCodec.encode(r.order()));
             case JobRequest.ListJobs r -> new JobRequestFields(Kind.LIST, r.job(), "");
             case JobRequest.Identify r -> new JobRequestFields(Kind.IDENTIFY, "", r.pid(), "", 0, false, false);
-            case JobRequest.Explain r -> new JobRequestFields(Kind.EXPLAIN, r.move(), 0);
-            case JobRequest.Migrate r -> new JobRequestFields(Kind.MIGRATE, r.move(), r.pauseMillis());
+            case JobRequest.Explain r ->
+                new JobRequestFields(
+                        r.move().resetsConnections() ? Kind.EXPLAIN_WITH_RESETS : Kind.EXPLAIN, r.move(), 0);
+            case JobRequest.Migrate r ->
+                new JobRequestFields(
+                        r.move().resetsConnections() ? Kind.MIGRATE_WITH_RESETS : Kind.MIGRATE,
+                        r.move(),
+                        r.pauseMillis());
             case JobRequest.Kill r -> new JobRequestFields(Kind.KILL, r.job(), r.pid(), "", r.signal(), false, false);
             case JobRequest.Resolve r ->
                 new JobRequestFields(r.resumes() ? Kind.RESUME_COPY : Kind.DISCARD_COPY, r.job(), "");
@@ -90,7 +99,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case JobRequest.Free r -> new JobRequestFields(Kind.FREE, "", r.subject());
             case JobRequest.SlurmLimits r -> new JobRequestFields(Kind.SLURM_LIMITS, r.job(), r.json());
             case JobRequest.Hibernate r ->
-                new JobRequestFields(Kind.HIBERNATE, r.job(), r.pid(), "", 0, r.nohup(), false);
+                new JobRequestFields(Kind.HIBERNATE, r.job(), r.pid(), "", 0, r.nohup(), r.resetsConnections());
             case JobRequest.Checkpoint r ->
                 new JobRequestFields(Kind.CHECKPOINT, r.job(), r.pid(), "", 0, false, false);
             case JobRequest.ListStored r -> new JobRequestFields(Kind.LIST_STORED, r.job(), "");
@@ -111,10 +120,11 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
                         r.keepSeconds(),
                         r.placeholder() + " " + r.to(),
                         CAUSES.indexOf(r.cause()),
-                        false,
+                        r.resetsConnections(),
                         false);
             case JobRequest.StoreParts r ->
-                new JobRequestFields(Kind.STORE_PARTS, r.slurmId(), 0, "", CAUSES.indexOf(r.cause()), false, false);
+                new JobRequestFields(
+                        Kind.STORE_PARTS, r.slurmId(), 0, "", CAUSES.indexOf(r.cause()), r.resetsConnections(), false);
             case JobRequest.Preempt r -> new JobRequestFields(Kind.PREEMPT, r.slurmId(), "");
             case JobRequest.Reboot r ->
                 new JobRequestFields(Kind.REBOOT, "", 0, r.json(), STEPS.indexOf(r.step()), false, false);
@@ -122,15 +132,16 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
     }
 
     JobRequest request() {
-        JobRequest.Move move = new JobRequest.Move(job, pid, text, first, second);
-        JobRequest.DrainOptions drain =
-                new JobRequest.DrainOptions(number, first, second, job.equals(ONLY_CLOSES), pid);
+        JobRequest.Move move = new JobRequest.Move(
+                job, pid, text, first, second, kind == Kind.EXPLAIN_WITH_RESETS || kind == Kind.MIGRATE_WITH_RESETS);
+        JobRequest.DrainOptions drain = new JobRequest.DrainOptions(
+                number, first, second, job.equals(ONLY_CLOSES), pid, job.equals(WITH_RESETS));
         return switch (kind) {
             case LEAD -> new JobRequest.Lead(order());
             case LIST -> new JobRequest.ListJobs(job);
             case IDENTIFY -> new JobRequest.Identify(pid);
-            case EXPLAIN -> new JobRequest.Explain(move);
-            case MIGRATE -> new JobRequest.Migrate(move, number);
+            case EXPLAIN, EXPLAIN_WITH_RESETS -> new JobRequest.Explain(move);
+            case MIGRATE, MIGRATE_WITH_RESETS -> new JobRequest.Migrate(move, number);
             case KILL -> new JobRequest.Kill(job, pid, number);
             case RESUME_COPY, DISCARD_COPY -> new JobRequest.Resolve(job, kind == Kind.RESUME_COPY);
             case DRAIN -> new JobRequest.Drain(drain, text);
@@ -142,7 +153,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case OVERVIEW -> new JobRequest.Overview();
             case FREE -> new JobRequest.Free(text);
             case SLURM_LIMITS -> new JobRequest.SlurmLimits(job, text);
-            case HIBERNATE -> new JobRequest.Hibernate(job, pid, first);
+            case HIBERNATE -> new JobRequest.Hibernate(job, pid, first, second);
             case CHECKPOINT -> new JobRequest.Checkpoint(job, pid);
             case LIST_STORED -> new JobRequest.ListStored(job);
             case RESUME -> new JobRequest.Resume(job, text, first, second);
@@ -153,8 +164,13 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
             case SURVEY_SLURM -> new JobRequest.SurveySlurm(text);
             case HAND_OVER ->
                 new JobRequest.HandOver(
-                        job, text.substring(text.indexOf(' ') + 1), text.split(" ", 2)[0], numbered(CAUSES), pid);
-            case STORE_PARTS -> new JobRequest.StoreParts(job, numbered(CAUSES));
+                        job,
+                        text.substring(text.indexOf(' ') + 1),
+                        text.split(" ", 2)[0],
+                        numbered(CAUSES),
+                        pid,
+                        first);
+            case STORE_PARTS -> new JobRequest.StoreParts(job, numbered(CAUSES), first);
             case PREEMPT -> new JobRequest.Preempt(job);
             case REBOOT -> new JobRequest.Reboot(numbered(STEPS), text);
         };

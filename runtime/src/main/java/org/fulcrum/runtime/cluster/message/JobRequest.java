@@ -14,10 +14,13 @@ public sealed interface JobRequest {
         String id = part.id();
         int pid = part.pid();
         return switch (order) {
-            case JobOrder.Explain o -> new Explain(new Move(id, pid, o.to(), o.nohup(), o.allowsCpuMismatch()));
+            case JobOrder.Explain o ->
+                new Explain(new Move(id, pid, o.to(), o.nohup(), o.allowsCpuMismatch(), o.resetsConnections()));
             case JobOrder.Migrate o ->
-                new Migrate(new Move(id, pid, o.to(), o.nohup(), o.allowsCpuMismatch()), o.pauseMillis());
-            case JobOrder.Hibernate o -> new Hibernate(id, pid, o.nohup());
+                new Migrate(
+                        new Move(id, pid, o.to(), o.nohup(), o.allowsCpuMismatch(), o.resetsConnections()),
+                        o.pauseMillis());
+            case JobOrder.Hibernate o -> new Hibernate(id, pid, o.nohup(), o.resetsConnections());
             case JobOrder.Checkpoint _ -> new Checkpoint(id, pid);
             case JobOrder.Resume o -> new Resume(id, o.to(), o.acceptsChangedFiles(), o.allowsCpuMismatch());
             case JobOrder.Signal o -> pid == 0 ? new KillStored(id, o.signal()) : new Kill(id, pid, o.signal());
@@ -56,7 +59,7 @@ public sealed interface JobRequest {
      * @param pid the first process of the job on the asked node
      * @param to a node or {@code best}; may be empty in an examination
      */
-    record Move(String job, int pid, String to, boolean nohup, boolean allowsCpuMismatch) {}
+    record Move(String job, int pid, String to, boolean nohup, boolean allowsCpuMismatch, boolean resetsConnections) {}
 
     /**
      * The options of a drain that gives all jobs new homes.
@@ -66,13 +69,19 @@ public sealed interface JobRequest {
      * @param onlyCloses lets the jobs stay for now; a node of release 0.3 ignores this
      * @param keepSeconds max time for which a stored Slurm job keeps its nodes; a node of release 0.3 ignores this
      */
-    record DrainOptions(int deadlineSeconds, boolean nohup, boolean hibernates, boolean onlyCloses, int keepSeconds) {
+    record DrainOptions(
+            int deadlineSeconds,
+            boolean nohup,
+            boolean hibernates,
+            boolean onlyCloses,
+            int keepSeconds,
+            boolean resetsConnections) {
         /** Closes a node, and moves no job. */
-        public static final DrainOptions CLOSE = new DrainOptions(0, false, false, true, 0);
+        public static final DrainOptions CLOSE = new DrainOptions(0, false, false, true, 0, false);
 
         /** Creates the options of a drain after which the node may stay closed. */
         public DrainOptions(int deadlineSeconds, boolean nohup, boolean hibernates) {
-            this(deadlineSeconds, nohup, hibernates, false, 0);
+            this(deadlineSeconds, nohup, hibernates, false, 0, false);
         }
     }
 
@@ -163,7 +172,7 @@ public sealed interface JobRequest {
     sealed interface OfStorage extends JobRequest {}
 
     /** Stores a job. {@code pid} is its first process. */
-    record Hibernate(String job, int pid, boolean nohup) implements OfStorage {}
+    record Hibernate(String job, int pid, boolean nohup, boolean resetsConnections) implements OfStorage {}
 
     /** Writes a checkpoint of a protected job. {@code pid} is its first process. */
     record Checkpoint(String job, int pid) implements OfStorage {}
@@ -175,10 +184,12 @@ public sealed interface JobRequest {
      * @param placeholder the id of the job in Slurm that holds the room there; empty without one
      * @param keepSeconds see {@link DrainOptions}
      */
-    record HandOver(String job, String to, String placeholder, MoveCause cause, int keepSeconds) implements OfStorage {}
+    record HandOver(
+            String job, String to, String placeholder, MoveCause cause, int keepSeconds, boolean resetsConnections)
+            implements OfStorage {}
 
     /** Stores the further parts of a Slurm job that run on the asked node. */
-    record StoreParts(String slurmId, MoveCause cause) implements OfStorage {}
+    record StoreParts(String slurmId, MoveCause cause, boolean resetsConnections) implements OfStorage {}
 
     /** Lists the stored job with an id, or all stored jobs if the id is empty. */
     record ListStored(String job) implements OfStorage {}

@@ -24,6 +24,7 @@ public final class ConfigKeys {
             "kernel.hide",
             "metrics.address",
             "metrics.port",
+            "network.reset",
             "node.name",
             "people.admin",
             "people.operator",

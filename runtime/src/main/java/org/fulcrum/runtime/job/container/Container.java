@@ -6,13 +6,16 @@ import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.platform.Numbered;
 
 /**
- * Processes of a job with their own user and mount namespaces, as bubblewrap creates them.
+ * Processes of a job with their own user and mount namespaces, as bubblewrap and Apptainer create them.
  *
- * @param members the first member is the ancestor of the others. With the inner pid 1, it has a PID namespace
+ * @param members parents first. If the first one has the inner pid 1, the container has a PID namespace
  * @param uid the job's user, as the container sees it
  * @param mounts parents first
  * @param entries the contents of the container's own file systems in memory
  * @param files the files that the job has opened through these mounts
+ * @param image one element for a container of Apptainer
+ * @param userNamespaceOf the first member of another container whose user namespace this one shares; else 0
+ * @param hasOwnIpc whether it has an IPC namespace, which is empty
  */
 public record Container(
         @Numbered(1) List<Member> members,
@@ -20,7 +23,10 @@ public record Container(
         @Numbered(3) int gid,
         @Numbered(4) List<Mount> mounts,
         @Numbered(5) List<ScratchEntry> entries,
-        @Numbered(6) List<File> files) {
+        @Numbered(6) List<File> files,
+        @Numbered(7) List<ContainerImage> image,
+        @Numbered(8) int userNamespaceOf,
+        @Numbered(9) boolean hasOwnIpc) {
     /** A process, with its pids in the job and in the container. */
     public record Member(@Numbered(1) int pid, @Numbered(2) int innerPid) {}
 
@@ -49,7 +55,20 @@ public record Container(
         INNER_BIND,
         TMPFS,
         PROC,
-        DEVPTS
+        DEVPTS,
+        MQUEUE,
+        /** A path in the session directory of a {@link ContainerImage}. */
+        SESSION
+    }
+
+    /** Returns the pid that the first member has in the job. */
+    public int firstPid() {
+        return members.getFirst().pid();
+    }
+
+    /** Returns whether the container has a PID namespace. */
+    public boolean hasOwnPids() {
+        return members.getFirst().innerPid() == 1;
     }
 
     /** Returns the pid that a process of the job has in this container; empty if the process is outside. */

@@ -1,32 +1,54 @@
 package org.fulcrum.runtime.job.container;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToIntFunction;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Holder;
 import org.fulcrum.runtime.job.JobFindings;
+import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.JobScope;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 
-/** Finds the containers of a job (docs/users/what-moves.md). */
+/** Finds the containers of a job (docs/users/containers.md). */
 public final class Containers {
-
     private final JobScope scope;
     private final JobFindings findings;
     private final List<Found> all = new ArrayList<>();
     private final Map<Integer, Found> byPid = new HashMap<>();
+    private final Map<Integer, RunningStarter> starters = new LinkedHashMap<>();
+    private final Set<Integer> starterPids = new HashSet<>();
 
-    /** A container, with the pid of its first process on this node. */
-    public record Found(int firstPid, List<Container.Member> members, int uid, int gid, MountPlan plan) {}
+    /**
+     * A container, with the pid of its first process on this node. {@link Container} describes the other fields.
+     *
+     * @param starter the starter of Apptainer that has the container's session
+     * @param hasOwnUsers false if a setuid starter has created the container
+     */
+    public record Found(
+            int firstPid,
+            List<Container.Member> members,
+            int uid,
+            int gid,
+            MountPlan plan,
+            Optional<RunningStarter> starter,
+            boolean hasOwnUsers,
+            int userNamespaceOf,
+            boolean hasOwnIpc) {}
 
     /** The place of a file that the job has opened through a mount of a container. */
     public record Place(Found container, Container.Mount mount) {}
@@ -36,16 +58,58 @@ public final class Containers {
         this.findings = findings;
     }
 
+    /**
+     * Finds the starters among all processes, parents first. Must be called first. Returns the processes to examine:
+     * neither the servers, nor those of a container that is just starting or ending.
+     */
+    public Set<Integer> findStarters(Set<Integer> members) throws JobRefused {
+        Set<Integer> examined = new LinkedHashSet<>(members);
+        for (int pid : members) {
+            if (examined.contains(pid) && ApptainerProcesses.isStarter(pid)) {
+                starterPids.add(pid);
+                Optional<RunningStarter> starter = running(pid);
+                if (starter.isPresent()) {
+                    starters.put(pid, starter.get());
+                    starter.get().servers().forEach(examined::remove);
+                } else {
+                    findings.block(
+                            Obstacle.BUSY,
+                            pid,
+                            "Apptainer is starting or ending a container, or its release is unknown; try again");
+                    examined.removeIf(
+                            other -> other != pid && ProcFs.withAncestors(other).contains(pid));
+                }
+            }
+        }
+        return examined;
+    }
+
+    private Optional<RunningStarter> running(int pid) throws JobRefused {
+        List<Integer> children = ProcFs.children(pid);
+        try {
+            return RunningStarter.of(pid, scope.mountModel());
+        } catch (JobRefused e) {
+            if (children.equals(ProcFs.children(pid))) {
+                throw e;
+            }
+            return Optional.empty();
+        } catch (IOException ending) {
+            return Optional.empty();
+        }
+    }
+
     /** Adds a process of the job. Parents must come first. */
     public void add(int pid, int parent, Kinship kinship) throws IOException {
         Found container = byPid.get(parent);
+        if (isStarter(pid) && container != null) {
+            throw RunningStarter.refusal(pid, "runs inside another container");
+        }
         try {
             if (container == null
                     && kinship.isAlive()
-                    && !FileStatus.isSameFile("ns/user", pid, scope.model())
+                    && !isStarter(pid)
                     && !FileStatus.isSameFile("ns/mnt", pid, scope.mountModel())) {
-                container = examine(pid);
-                all.add(container);
+                container = enteredBy(pid, parent).orElse(null);
             }
             if (container != null) {
                 container.members().add(new Container.Member(kinship.pid(), PidNamespace.innerId(pid)));
@@ -57,29 +121,87 @@ public final class Containers {
                         "it has capabilities there");
             }
         } catch (IllegalArgumentException e) {
+            if (isStarter(parent) && ProcessId.of(pid).isAlive()) {
+                throw RunningStarter.refusal(parent, "runs process " + pid + " in a container, and " + e.getMessage());
+            }
             findings.block(
                     ObstacleKind.NAMESPACE, pid, "it runs in a container, and " + e.getMessage() + MemberChecks.REMEDY);
         }
     }
 
-    private Found examine(int pid) throws IOException {
+    /** Returns the container of a process whose parent is outside. Returns empty if root has made its mounts. */
+    private Optional<Found> enteredBy(int pid, int parent) throws IOException {
+        Optional<RunningStarter> starter = sharing(
+                "ns/mnt",
+                pid,
+                starters.values().stream()
+                        .filter(each -> each.session().isPresent())
+                        .toList(),
+                RunningStarter::program);
+        require(starter.isPresent() || !isStarter(parent), "its image was not found");
+        boolean hasOwnUsers = !FileStatus.isSameFile("ns/user", pid, scope.model());
+        if (!hasOwnUsers && starter.isEmpty()) {
+            return Optional.empty();
+        }
         require(pid != scope.firstPid(), "is the job's first process");
         require(
                 PidNamespace.innerId(pid) == 1 || FileStatus.isSameFile("ns/pid", pid, scope.model()),
                 "has entered it from outside");
-        for (Found other : all) {
-            require(!FileStatus.isSameFile("ns/user", pid, other.firstPid()), "its parent has ended");
+        Optional<Found> known = sharing("ns/mnt", pid, all, Found::firstPid);
+        if (known.isPresent()) {
+            return known;
         }
-        return new Found(
+        if (!hasOwnUsers) {
+            findings.warn(
+                    Obstacle.CONFINED,
+                    pid,
+                    "its setuid container gets a user namespace, where the files of other users seem to belong to nobody");
+        }
+        all.add(new Found(
                 pid,
                 new ArrayList<>(),
-                innerId(pid, "uid_map"),
-                innerId(pid, "gid_map"),
-                new MountPlan(mounts(pid), mounts(scope.mountModel())));
+                hasOwnUsers ? innerId(pid, "uid_map") : scope.user().uid(),
+                hasOwnUsers ? innerId(pid, "gid_map") : scope.user().gid(),
+                new MountPlan(
+                        MountLine.tableOf(pid),
+                        MountLine.tableOf(scope.mountModel()),
+                        starter.flatMap(RunningStarter::session).map(RunningStarter.Session::device)),
+                starter,
+                hasOwnUsers,
+                sharing("ns/user", pid, all, Found::firstPid)
+                        .map(other -> other.members().getFirst().pid())
+                        .orElse(0),
+                hasOwnIpc(pid)));
+        return Optional.of(all.getLast());
     }
 
-    private static String mounts(int pid) throws IOException {
-        return new String(ProcFs.bytes(pid, "mountinfo"), StandardCharsets.ISO_8859_1);
+    private boolean hasOwnIpc(int pid) throws IOException {
+        boolean isOwn = !FileStatus.isSameFile("ns/ipc", pid, scope.model());
+        require(
+                !isOwn || sharing("ns/ipc", pid, all, Found::firstPid).isEmpty(),
+                "shares its IPC namespace with another container");
+        return isOwn;
+    }
+
+    /** Returns the first candidate that has the same namespace as a process. */
+    private static <T> Optional<T> sharing(String link, int pid, List<T> candidates, ToIntFunction<T> pidOf)
+            throws IOException {
+        for (T candidate : candidates) {
+            if (FileStatus.isSameFile(link, pid, pidOf.applyAsInt(candidate))) {
+                return Optional.of(candidate);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether {@link #findStarters} has recognized a process, whether its container runs or not. */
+    public boolean isStarter(int pid) {
+        return starterPids.contains(pid);
+    }
+
+    /** Returns the starters whose containers run, by their pids. */
+    public Map<Integer, RunningStarter> starters() {
+        return starters;
     }
 
     private static int innerId(int pid, String map) {

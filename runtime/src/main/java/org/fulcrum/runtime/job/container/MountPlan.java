@@ -1,10 +1,5 @@
 package org.fulcrum.runtime.job.container;
 
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_RDONLY;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,90 +7,93 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The mounts that rebuild the view of a container from the view of its job. Does no I/O. */
 public final class MountPlan {
-    private static final Map<String, Integer> FLAGS =
-            Map.of("ro", MS_RDONLY, "nosuid", MS_NOSUID, "nodev", MS_NODEV, "noexec", MS_NOEXEC);
-    private static final Map<String, Container.Kind> OWN_TYPES =
-            Map.of("tmpfs", Container.Kind.TMPFS, "proc", Container.Kind.PROC, "devpts", Container.Kind.DEVPTS);
+    private static final Map<String, Container.Kind> OWN_TYPES = Map.of(
+            "tmpfs",
+            Container.Kind.TMPFS,
+            "proc",
+            Container.Kind.PROC,
+            "devpts",
+            Container.Kind.DEVPTS,
+            "mqueue",
+            Container.Kind.MQUEUE);
     private static final Pattern KEPT_OPTION = Pattern.compile("(size|nr_inodes|mode|ptmxmode|hidepid|subset)=.*");
-    private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+    private static final Pattern IMAGE_LAYERS = Pattern.compile("ro,(seclabel,)?lowerdir=([^:,]*)"
+            + ContainerImage.POINTS + ":\\2" + ContainerImage.CONTENT + "(,(?!upperdir)[^,]*)*");
 
-    private final List<Line> outer;
+    private final List<MountLine> outer;
     private final Set<String> outerDevices;
+    private final Optional<String> sessionDevice;
+    private String sessionOptions = "";
     private final List<Container.Mount> mounts = new ArrayList<>();
     private final Map<Integer, Container.Mount> mountsById = new HashMap<>();
     private final Map<String, Container.Mount> ownByDevice = new HashMap<>();
 
-    /** A line of /proc/PID/mountinfo. */
-    private record Line(
-            int id, int parent, String device, String root, String point, int flags, String type, String options) {
-        static Line parse(String text) {
-            List<String> words = List.of(text.split(" ", -1));
-            return new Line(
-                    Integer.parseInt(words.get(0)),
-                    Integer.parseInt(words.get(1)),
-                    words.get(2),
-                    path(words.get(3)),
-                    path(words.get(4)),
-                    Stream.of(words.get(5).split(","))
-                            .mapToInt(flag -> FLAGS.getOrDefault(flag, 0))
-                            .sum(),
-                    words.get(words.indexOf("-") + 1),
-                    words.getLast());
-        }
-
-        private static String path(String word) {
-            return word.equals("/")
-                    ? ""
-                    : ESCAPE.matcher(word)
-                            .replaceAll(code ->
-                                    Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
-        }
-    }
-
     /**
      * Compares two texts of /proc/PID/mountinfo.
      *
+     * @param sessionDevice the device of Apptainer's session directory, such as {@code 0:45}
      * @throws IllegalArgumentException if the job's user could not make a mount again
      */
-    public MountPlan(String ofContainer, String ofJob) {
+    public MountPlan(String ofContainer, String ofJob, Optional<String> sessionDevice) {
+        this.sessionDevice = sessionDevice;
         outer = visible(ofJob);
-        outerDevices = ofJob.lines().map(line -> Line.parse(line).device()).collect(Collectors.toSet());
-        visible(ofContainer).forEach(this::add);
+        outerDevices = ofJob.lines().map(line -> MountLine.parse(line).device()).collect(Collectors.toSet());
+        List<MountLine> inner = visible(ofContainer);
+        List<String> strays =
+                inner.stream().filter(this::isStray).map(MountLine::point).toList();
+        inner.stream()
+                .filter(line -> strays.stream().noneMatch(point -> isIn(line.point(), point)))
+                .forEach(this::add);
+    }
+
+    /**
+     * Apptainer's own session appears in a container that binds the directory of the installation. The console is the
+     * terminal of the caller, which stays behind.
+     */
+    private boolean isStray(MountLine line) {
+        return isOfSession(line) && line.root().isEmpty()
+                || sessionDevice.isPresent() && line.point().equals("/dev/console");
+    }
+
+    private boolean isOfSession(MountLine line) {
+        return sessionDevice.equals(Optional.of(line.device()));
     }
 
     /** Returns where a text of /proc/PID/mountinfo shows a device such as {@code 8:1}, the latest mount first. */
     public static List<String> pointsOf(String table, String device) {
         return table.lines()
-                .map(Line::parse)
+                .map(MountLine::parse)
                 .filter(line -> line.device().equals(device))
-                .map(Line::point)
+                .map(MountLine::point)
                 .toList()
                 .reversed();
     }
 
     /** Returns the mounts that no other mount covers, parents first. */
-    private static List<Line> visible(String table) {
-        List<Line> all = table.lines().map(Line::parse).toList();
-        List<Line> visible = new ArrayList<>();
+    private static List<MountLine> visible(String table) {
+        List<MountLine> all = table.lines().map(MountLine::parse).toList();
+        List<MountLine> visible = new ArrayList<>();
         addVisible(
                 all.stream()
                         .filter(line -> line.point().isEmpty())
                         .findFirst()
                         .orElseThrow(() -> new IllegalArgumentException("its root directory is no mount")),
-                all.stream().filter(line -> line.id() != line.parent()).collect(Collectors.groupingBy(Line::parent)),
+                all.stream()
+                        .filter(line -> line.id() != line.parent())
+                        .collect(Collectors.groupingBy(MountLine::parent)),
                 visible);
         return visible;
     }
 
-    private static void addVisible(Line mount, Map<Integer, List<Line>> childrenById, List<Line> visible) {
-        List<Line> children = childrenById.getOrDefault(mount.id(), List.of());
+    private static void addVisible(
+            MountLine mount, Map<Integer, List<MountLine>> childrenById, List<MountLine> visible) {
+        List<MountLine> children = childrenById.getOrDefault(mount.id(), List.of());
         if (children.stream().noneMatch(child -> child.point().equals(mount.point()))) {
             visible.add(mount);
         }
@@ -109,7 +107,7 @@ public final class MountPlan {
         return (path + "/").startsWith(directory + "/");
     }
 
-    private void add(Line line) {
+    private void add(MountLine line) {
         if (line.root().endsWith("//deleted")) {
             throw unsupported(line);
         }
@@ -132,7 +130,7 @@ public final class MountPlan {
     }
 
     /** Returns the job's mount at a path, if that path leads to the root of the container's mount. */
-    private Optional<Line> showing(Line line, String path) {
+    private Optional<MountLine> showing(MountLine line, String path) {
         return outer.reversed().stream()
                 .filter(mount -> isIn(path, mount.point()))
                 .findFirst()
@@ -142,7 +140,7 @@ public final class MountPlan {
                                         + path.substring(mount.point().length())));
     }
 
-    private Container.Mount bind(Line line) {
+    private Container.Mount bind(MountLine line) {
         return outer.stream()
                 .filter(mount -> isIn(line.root(), mount.root()))
                 .sorted(Comparator.comparingInt(mount -> -mount.root().length()))
@@ -155,7 +153,17 @@ public final class MountPlan {
                 .orElseThrow(() -> unsupported(line));
     }
 
-    private Container.Mount own(Line line) {
+    private Container.Mount own(MountLine line) {
+        if (isOfSession(line)) {
+            sessionOptions = keptOptions(line);
+            return new Container.Mount(Container.Kind.SESSION, line.point(), line.root(), line.flags(), 0);
+        }
+        if (sessionDevice.isPresent()
+                && line.point().isEmpty()
+                && line.type().equals("overlay")
+                && IMAGE_LAYERS.matcher(line.options()).matches()) {
+            return new Container.Mount(Container.Kind.SESSION, "", ContainerImage.ROOT, line.flags(), 0);
+        }
         Container.Kind kind = OWN_TYPES.get(line.type());
         Container.Mount first = ownByDevice.get(line.device());
         if (first != null && kind == Container.Kind.PROC) {
@@ -167,14 +175,22 @@ public final class MountPlan {
                 || kind != Container.Kind.TMPFS && !line.root().isEmpty()) {
             throw unsupported(line);
         }
-        String options = Stream.of(line.options().split(","))
-                .filter(KEPT_OPTION.asMatchPredicate())
-                .collect(Collectors.joining(","));
         return ownByDevice.computeIfAbsent(
-                line.device(), _ -> new Container.Mount(kind, line.point(), options, line.flags(), 0));
+                line.device(), _ -> new Container.Mount(kind, line.point(), keptOptions(line), line.flags(), 0));
     }
 
-    private static IllegalArgumentException unsupported(Line line) {
+    private static String keptOptions(MountLine line) {
+        return Stream.of(line.options().split(","))
+                .filter(KEPT_OPTION.asMatchPredicate())
+                .collect(Collectors.joining(","));
+    }
+
+    /** Returns the options for the tmpfs of Apptainer's session. */
+    public String sessionOptions() {
+        return sessionOptions;
+    }
+
+    private static IllegalArgumentException unsupported(MountLine line) {
         return new IllegalArgumentException(
                 "the target node cannot repeat its mount of " + line.type() + " at " + line.point() + "/");
     }

@@ -30,20 +30,29 @@ import org.fulcrum.runtime.linux.agent.UserAgent;
  */
 public record NewContainer(Container container, Agent first) {
     /** The new root directory covers this directory until it is complete. */
-    private static final String STAGE = "/tmp";
+    static final String STAGE = "/tmp";
 
-    /** Gives all processes of the container their root directory. The job's scratch files must exist. */
-    public void mount() {
+    /** Opens the sources of the bind mounts, by their points. The job's scratch files must exist. */
+    public Map<String, Integer> openSources() {
         Map<String, Integer> trees = new HashMap<>();
         container.mounts().stream()
                 .filter(mount -> mount.kind() == Container.Kind.BIND)
                 .forEach(mount -> trees.put(mount.point(), copyOf(mount.source().isEmpty() ? "/" : mount.source())));
+        return trees;
+    }
+
+    /** Gives all processes of the container their root directory. Its image must be mounted. */
+    public void mount(Map<String, Integer> sources) {
+        Map<String, Integer> trees = new HashMap<>(sources);
+        container.mounts().stream()
+                .filter(mount -> mount.kind() == Container.Kind.SESSION)
+                .forEach(mount -> trees.put(mount.point(), copyOf(STAGE + mount.source())));
         for (Container.Mount mount : container.mounts()) {
             String point = STAGE + mount.point();
             switch (mount.kind()) {
-                case BIND -> attach(trees.getOrDefault(mount.point(), -1), mount);
+                case BIND, SESSION -> attach(trees.getOrDefault(mount.point(), -1), mount);
                 case INNER_BIND -> attach(copyOf(STAGE + mount.source()), mount);
-                case TMPFS, PROC, DEVPTS -> {
+                case TMPFS, PROC, DEVPTS, MQUEUE -> {
                     String type = mount.kind().name().toLowerCase(Locale.ROOT);
                     createDirectory(point);
                     first.require(

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -19,9 +21,11 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.PartLink;
+import org.fulcrum.runtime.job.container.RunningStarter;
 import org.fulcrum.runtime.job.examination.ContainerFiles;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.JobInventory;
+import org.fulcrum.runtime.job.examination.SessionFiles;
 import org.fulcrum.runtime.job.family.FamilyPlan;
 import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.holding.MemberFiles;
@@ -42,10 +46,8 @@ import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.proc.Scheduling;
-import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.wire.ImageCodec;
@@ -58,6 +60,7 @@ public final class FrozenJob {
     private final HeadStart sent;
     private final List<ForkedPages> forks;
     private final List<Captured> members;
+    private final List<JobImage.Starter> starters;
     private final Map<String, String> scratchDigests = new HashMap<>();
 
     private record Captured(FrozenMember frozen, CapturedProcess process, JobImage.Member member) {
@@ -67,7 +70,13 @@ public final class FrozenJob {
     }
 
     private FrozenJob(
-            UserAgent agent, Examination found, HeadStart sent, List<ForkedPages> forks, List<Captured> members) {
+            UserAgent agent,
+            Examination found,
+            HeadStart sent,
+            List<ForkedPages> forks,
+            List<Captured> members,
+            List<JobImage.Starter> starters) {
+        this.starters = starters;
         this.agent = agent;
         this.found = found;
         this.sent = sent;
@@ -84,7 +93,18 @@ public final class FrozenJob {
      */
     public static FrozenJob capture(UserAgent agent, Examination found, List<FrozenMember> frozen, HeadStart sent) {
         JobInventory inventory = found.inventory();
-        List<Captured> members = MemberWorkers.map(frozen, member -> capture(member, inventory, sent));
+        Queue<JobImage.Starter> starters = new ConcurrentLinkedQueue<>();
+        List<Captured> members = MemberWorkers.map(frozen, member -> {
+                    RunningStarter starter = inventory.starters().get(member.pid());
+                    if (starter == null) {
+                        return Optional.of(capture(member, inventory, sent));
+                    }
+                    starters.add(member.captureStarter(starter, inventory));
+                    return Optional.<Captured>empty();
+                })
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
         Map<Integer, ForkedPages.Relative> living = new HashMap<>();
         members.forEach(one -> living.put(
                 one.member.pid(), new ForkedPages.Relative(one.member.pid(), one.frozen.pid(), one.process)));
@@ -101,7 +121,8 @@ public final class FrozenJob {
                 forks,
                 members.stream()
                         .map(one -> one.with(heirs.getOrDefault(one.member.pid(), one.process)))
-                        .toList());
+                        .toList(),
+                List.copyOf(starters));
     }
 
     private static Captured capture(FrozenMember member, JobInventory inventory, HeadStart sent) {
@@ -168,22 +189,6 @@ public final class FrozenJob {
                 .toList();
     }
 
-    /** Returns the mask of the signals that move with the first process. */
-    public long pendingSignals() {
-        return first().process()
-                .image()
-                .allPending()
-                .mapToLong(info -> Signals.bit(SignalInfo.signal(info)))
-                .reduce(0, (a, b) -> a | b);
-    }
-
-    private Captured first() {
-        return members.stream()
-                .filter(member -> member.frozen().pid() == inventory.scope().firstPid())
-                .findFirst()
-                .orElseThrow();
-    }
-
     /** Returns the files on shared storage that the job has open or mapped. */
     public List<UsedFile> sharedFiles() {
         return inventory.files().stream()
@@ -240,7 +245,7 @@ public final class FrozenJob {
         JobScope scope = inventory.scope();
         Clocks.Reading clocks = Clocks.of(scope.firstPid());
         return new JobImage(
-                first().member().pid(),
+                inventory.pidInJob(scope.firstPid()),
                 inventory.family(),
                 members.stream().map(Captured::member).toList(),
                 found.files(),
@@ -256,7 +261,8 @@ public final class FrozenJob {
                 new JobImage.Time(clocks.monotonic(), clocks.boot(), Clocks.rawLeadNanos(), HomeProcess.vdso()),
                 forks.stream().map(ForkedPages::fork).toList(),
                 scope.link().map(PartLink::routes).orElse(List.of()),
-                scope.link().isPresent() ? processors().toByteArray() : new byte[0]);
+                scope.link().isPresent() ? processors().toByteArray() : new byte[0],
+                starters);
     }
 
     private BitSet processors() {
@@ -279,7 +285,12 @@ public final class FrozenJob {
         }
         for (int i = 0; i < found.containers().size(); i++) {
             ContainerFiles container = found.containers().get(i);
-            int pid = image.containers().get(i).members().getFirst().pid();
+            int pid = image.containers().get(i).firstPid();
+            if (container.session().isPresent()) {
+                SessionFiles session = container.session().get();
+                Map<String, String> unusedSession = writeContents(
+                        writer, session.agent(), session.entries(), path -> Entries.inContainer(pid, path));
+            }
             Map<String, String> unusedDigests = writeContents(
                     writer, container.agent(), container.entries(), path -> Entries.inContainer(pid, path));
         }

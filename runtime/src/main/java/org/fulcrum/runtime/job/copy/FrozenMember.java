@@ -11,10 +11,13 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.capture.CaptureSequence;
 import org.fulcrum.runtime.capture.StoppedProcess;
+import org.fulcrum.runtime.job.container.RunningStarter;
+import org.fulcrum.runtime.job.examination.JobInventory;
 import org.fulcrum.runtime.job.family.MemberSettings;
 import org.fulcrum.runtime.job.family.MemberSettingsCalls;
 import org.fulcrum.runtime.job.holding.MemberFiles;
 import org.fulcrum.runtime.job.image.ImageWriter;
+import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.deputy.DeputyCapture;
@@ -24,6 +27,7 @@ import org.fulcrum.runtime.linux.net.StreamSocket;
 import org.fulcrum.runtime.linux.pages.PageSelection;
 import org.fulcrum.runtime.linux.state.ThreadTimers;
 import org.fulcrum.runtime.linux.state.UsageReader;
+import org.fulcrum.runtime.linux.sys.SignalInfo;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.MemoryPeaks;
@@ -128,6 +132,19 @@ public final class FrozenMember implements ImageWriter.Member {
             }
         };
         return CaptureSequence.capture(process, _ -> List.of(), selector);
+    }
+
+    /** Captures a starter of Apptainer, instead of {@link #capture}. Reads none of its memory. */
+    JobImage.Starter captureStarter(RunningStarter found, JobInventory inventory) {
+        List<Integer> signals =
+                readWithSignals().allPending().map(SignalInfo::signal).toList();
+        return new JobImage.Starter(
+                inventory.pidInJob(pid),
+                inventory.pidInJob(found.program()),
+                found.session().isPresent(),
+                inventory.filesOf(pid),
+                signals,
+                frozen.call(MemberSettingsCalls::parentDeathSignal));
     }
 
     /** No deputy stays behind, so all timers and pending signals travel. */

@@ -162,6 +162,7 @@ public final class JobBuilder implements AutoCloseable {
             observer.filesCreated();
             List<FrozenCopy.Locks> locks = readMembers(reader, image, processes, files);
             files.seal();
+            place.copy.storeResets(files.resets());
             for (JobParticipant participant : participants) {
                 participant.afterBuild(keeper.pid());
             }

@@ -13,14 +13,16 @@ import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.JobInventory;
+import org.fulcrum.runtime.job.holding.BrokenConnection;
+import org.fulcrum.runtime.job.holding.Holding;
 import org.fulcrum.runtime.job.holding.RegularFile;
 import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 
 /**
- * Keeps the regular files of jobs open while these are rebuilt {@link InPlace}. A job then still shares its offsets
- * with other processes, such as the shell that has redirected its output. Thread-safe.
+ * Keeps the regular files and the outside connections of jobs open while these are rebuilt {@link InPlace}. A job then
+ * still shares its offsets with other processes, such as the shell that has redirected its output. Thread-safe.
  */
 public final class KeptFiles {
     /** A job that has not resumed within this time opens its files again, like any stored job. */
@@ -35,8 +37,10 @@ public final class KeptFiles {
         byImage.put(image, copies);
         CompletableFuture.delayedExecutor(LIFETIME_MINUTES, TimeUnit.MINUTES).execute(() -> drop(image));
         for (int i = 0; i < inventory.openFiles().size(); i++) {
-            if (inventory.openFiles().get(i).content() instanceof RegularFile open
-                    && isOrdinary(inventory.files().get(open.file()))) {
+            Holding content = inventory.openFiles().get(i).content();
+            if (content instanceof BrokenConnection
+                    || content instanceof RegularFile open
+                            && isOrdinary(inventory.files().get(open.file()))) {
                 copies.put(
                         i,
                         RUNTIME.require(

@@ -2,9 +2,7 @@ package org.fulcrum.runtime.job.copy;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWPID;
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUSER;
+import static org.fulcrum.runtime.abi.Prctl.PR_SET_NO_NEW_PRIVS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_PARENT;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
@@ -22,6 +20,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.longs;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +34,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.container.Container;
+import org.fulcrum.runtime.job.container.NewNamespaces;
+import org.fulcrum.runtime.job.container.ServerPause;
 import org.fulcrum.runtime.job.family.CarriedPages;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.family.FamilyPlan;
@@ -47,6 +48,7 @@ import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.job.scratch.ScratchListing;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.proc.Signals;
@@ -71,7 +73,9 @@ public final class NewFamily implements AutoCloseable {
     private final Map<Integer, Agent> agents = new HashMap<>();
     private final Map<Integer, Container> containersByPid = new HashMap<>();
     private final Set<Integer> usedPids = new HashSet<>();
-    private final String lastPid = Integer.toString(NextPids.forNewJob());
+    private final NewNamespaces namespaces = new NewNamespaces();
+    private final List<ProcessId> servers = new ArrayList<>();
+    private final String lastPid;
 
     /** Takes over the keeper and the agents that already exist. {@code memories} are the pages that have arrived. */
     public NewFamily(EarlyProcesses early, Map<Integer, StagedMemory> memories, JobImage image, JobUser user)
@@ -85,6 +89,7 @@ public final class NewFamily implements AutoCloseable {
         image.containers()
                 .forEach(container ->
                         container.members().forEach(member -> containersByPid.put(member.pid(), container)));
+        lastPid = Integer.toString(NextPids.forNewJob(usedPids));
         agents.putAll(early.keepFor(births));
         keeper = agent(FamilyPlan.KEEPER);
         carried = early.carriedPages(births, memories);
@@ -150,7 +155,7 @@ public final class NewFamily implements AutoCloseable {
         births.stream().map(FamilyPlan.Birth::process).filter(p -> !p.isAlive()).forEach(this::makeZombie);
         // A container with its own pids continues to count where it was.
         image.containers().stream()
-                .filter(NewFamily::hasOwnPids)
+                .filter(Container::hasOwnPids)
                 .forEach(container -> agent(container.members().getFirst().pid())
                         .write(
                                 LAST_PID,
@@ -194,14 +199,10 @@ public final class NewFamily implements AutoCloseable {
         return Optional.ofNullable(containersByPid.get(pid));
     }
 
-    private static boolean hasOwnPids(Container container) {
-        return container.members().getFirst().innerPid() == 1;
-    }
-
     /** Returns the number by which a process knows another one; -1 if it does not see that process. */
     private int seenBy(int viewer, int pid) {
         return containerOf(viewer)
-                .filter(NewFamily::hasOwnPids)
+                .filter(Container::hasOwnPids)
                 .map(container -> container.innerPid(pid).orElse(-1))
                 .orElse(pid);
     }
@@ -216,11 +217,13 @@ public final class NewFamily implements AutoCloseable {
     private Agent createIn(Container container, FamilyPlan.Birth birth) {
         Kinship process = birth.process();
         Agent parent = agent(process.parent());
-        if (process.pid() != container.members().getFirst().pid()) {
+        if (container.innerPid(process.parent()).isPresent()) {
             return forkAs(
                     process.pid(),
                     () -> parent.fork(
-                            0, hasOwnPids(container) ? seenBy(process.pid(), process.pid()) : 0, process.exitSignal()));
+                            0,
+                            container.hasOwnPids() ? seenBy(process.pid(), process.pid()) : 0,
+                            process.exitSignal()));
         }
         // The user must own the namespaces, but the parent is still root. So a sibling creates the process.
         int siblingPid = sparePid();
@@ -232,24 +235,12 @@ public final class NewFamily implements AutoCloseable {
                 sibling.require("joining process group " + process.group(), Nr.SETPGID, 0, process.group());
             }
             MemberSettingsCalls.prepare(sibling, image.member(process.pid()).settings());
-            sibling.become(user);
-            first = forkAs(
-                    process.pid(),
-                    () -> sibling.fork(
-                            CLONE_PARENT | CLONE_NEWUSER | CLONE_NEWNS | (hasOwnPids(container) ? CLONE_NEWPID : 0),
-                            0,
-                            0));
+            long flags = namespaces.enter(sibling, container, user);
+            first = forkAs(process.pid(), () -> sibling.fork(CLONE_PARENT | flags, 0, 0));
         }
         parent.require("waitid", Nr.WAITID, P_PID, siblingPid, 0, WEXITED_ALL);
-        String files = "/proc/" + process.pid();
-        keeper.write(files + "/setgroups", "deny");
-        keeper.write(files + "/uid_map", idMap(container.uid(), user.uid()));
-        keeper.write(files + "/gid_map", idMap(container.gid(), user.gid()));
+        namespaces.add(keeper, container, process.pid(), user);
         return first;
-    }
-
-    private static String idMap(int inner, int outer) {
-        return Integer.toUnsignedString(inner) + " " + Integer.toUnsignedString(outer) + " 1";
     }
 
     /** A process of a container may not choose the pid that its child has in the job. */
@@ -313,19 +304,43 @@ public final class NewFamily implements AutoCloseable {
         return agent;
     }
 
-    /** Creates a thread of a process. In a container without own pids, only the keeper may choose the thread's id. */
-    void createThread(int pid, TracedProcess process, int tid) {
+    /**
+     * Creates an agent of the user below a starter. As under Apptainer, signals to the job's process group spare it.
+     */
+    Agent startServer(int starter) {
+        int pid = sparePid();
+        agents.put(pid, agent(starter).fork(0, pid, SIGCHLD));
+        servers.add(ProcessId.of(agent(pid).localPid()));
+        agent(pid).require("setpgid", Nr.SETPGID, 0, 0);
+        return prepareHelper(pid);
+    }
+
+    /** Returns the agent for a starter or a server, with the rights of the user. */
+    Agent prepareHelper(int pid) {
+        Agent agent = agent(pid);
+        agent.call(Nr.SETPRIORITY, 0, 0, 0); // the runtime has a higher priority
+        agent.become(user);
+        agent.require("PR_SET_NO_NEW_PRIVS", Nr.PRCTL, PR_SET_NO_NEW_PRIVS, 1);
+        return agent;
+    }
+
+    /** Creates threads of a process. In a container without own pids, only the keeper may choose their ids. */
+    void createThreads(int pid, TracedProcess process, List<Integer> tids) {
         Optional<Container> container = containerOf(pid);
-        if (container.isEmpty()) {
-            ThreadRebuild.create(process, List.of(tid));
+        if (container.isEmpty() || tids.isEmpty()) {
+            tids.forEach(tid -> ThreadRebuild.create(process, List.of(tid)));
             return;
         }
         synchronized (this) { // each thread of a container gets the next free id of the job
-            if (hasOwnPids(container.get())) {
-                ThreadRebuild.create(process, List.of(tid));
-            } else {
-                keeper.write(LAST_PID, Integer.toString(tid - 1));
-                ThreadRebuild.createWithNextId(process, tid);
+            if (container.get().hasOwnPids()) {
+                tids.forEach(tid -> ThreadRebuild.create(process, List.of(tid)));
+                return;
+            }
+            try (ServerPause _ = new ServerPause(servers)) {
+                for (int tid : tids) {
+                    keeper.write(LAST_PID, Integer.toString(tid - 1));
+                    ThreadRebuild.createWithNextId(process, tid);
+                }
                 keeper.write(LAST_PID, lastPid);
             }
         }

@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.NewContainer;
 import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.job.holding.BrokenConnection;
 import org.fulcrum.runtime.job.holding.FreedStream;
 import org.fulcrum.runtime.job.holding.HoldingBuilder;
 import org.fulcrum.runtime.job.holding.JobFile;
@@ -66,6 +68,7 @@ public final class NewFiles implements AutoCloseable {
     private final DescriptorPool pool = new DescriptorPool();
     private final NewFamily family;
     private final HoldingBuilder holdings;
+    private final NewContainers containers;
     private final List<Integer> files = new ArrayList<>();
     private final List<Integer> openFiles = new ArrayList<>();
     private final Map<String, Integer> opened = new HashMap<>();
@@ -81,6 +84,7 @@ public final class NewFiles implements AutoCloseable {
         this.image = image;
         this.place = place;
         agent = family.startUserAgent(0);
+        containers = new NewContainers(family, image, pool);
         holdings = new HoldingBuilder(
                 family.agent(FamilyPlan.KEEPER),
                 agent,
@@ -104,6 +108,7 @@ public final class NewFiles implements AutoCloseable {
             Integer complete = staged.files().get(files.size());
             files.add(pool.add(complete == null ? find(file, reader) : adopt(file, complete)));
         }
+        containers.begin(holdings);
         for (Container container : image.containers()) {
             enter(container, reader);
         }
@@ -141,11 +146,11 @@ public final class NewFiles implements AutoCloseable {
 
     /** Opens files through the mounts of their container. Otherwise, a directory would lead out of the container. */
     private void enter(Container container, ImageReader reader) throws IOException {
-        int firstPid = container.members().getFirst().pid();
-        NewContainer created = new NewContainer(container, family.agent(firstPid));
-        created.mount();
-        try (UserAgent inside = family.startUserAgent(firstPid)) {
-            created.fill(inside, (path, fd) -> reader.readFile(Entries.inContainer(firstPid, path), fd));
+        ScratchWriter.Contents contents =
+                (path, fd) -> reader.readFile(Entries.inContainer(container.firstPid(), path), fd);
+        NewContainer created = containers.mount(container, contents);
+        try (UserAgent inside = family.startUserAgent(container.firstPid())) {
+            created.fill(inside, contents);
             for (Container.File file : container.files()) {
                 if (replaced.contains(file.index())) {
                     continue;
@@ -258,7 +263,7 @@ public final class NewFiles implements AutoCloseable {
 
     /** Returns the working directory of the first process, with O_PATH. */
     public int workingDirectory() {
-        return directory(image.first().files().directory());
+        return directory(image.firstFiles().directory());
     }
 
     /** Returns the description behind a descriptor of the job. */
@@ -297,6 +302,25 @@ public final class NewFiles implements AutoCloseable {
         return opened.computeIfAbsent(Integer.toString(file), _ -> holdings.reopen(file, O_RDONLY));
     }
 
+    /** Returns the live connections that the job has lost. */
+    List<FrozenCopy.Reset> resets() {
+        Set<Integer> kept = place.keptFiles().map(Map::keySet).orElse(Set.of());
+        Map<Integer, FrozenCopy.Reset> byOpenFile = new TreeMap<>();
+        for (JobImage.Member member : image.members()) {
+            for (MemberFiles.Descriptor descriptor : member.files().descriptors()) {
+                if (describe(descriptor).content() instanceof BrokenConnection broken
+                        && !broken.peer().isEmpty()
+                        && !kept.contains(descriptor.openFile())) {
+                    byOpenFile.putIfAbsent(
+                            descriptor.openFile(),
+                            new FrozenCopy.Reset(
+                                    ProcessId.of(family.agent(member.pid()).localPid()), broken.peer()));
+                }
+            }
+        }
+        return List.copyOf(byOpenFile.values());
+    }
+
     BodyFiles mappedFiles() {
         return mappedFiles;
     }
@@ -312,6 +336,7 @@ public final class NewFiles implements AutoCloseable {
             }
         }
         holdings.finish();
+        containers.replaceStarters(this::openFile);
     }
 
     @Override

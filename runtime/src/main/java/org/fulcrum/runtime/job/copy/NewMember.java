@@ -165,9 +165,10 @@ public final class NewMember implements ImageReader.Member, AutoCloseable {
     }
 
     private void createThreads(ProcessImage image) {
-        image.tids().stream()
-                .filter(tid -> !process.has(tid))
-                .forEach(tid -> family.createThread(member.pid(), process, tid));
+        family.createThreads(
+                member.pid(),
+                process,
+                image.tids().stream().filter(tid -> !process.has(tid)).toList());
     }
 
     @Override

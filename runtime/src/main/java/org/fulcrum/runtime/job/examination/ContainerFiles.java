@@ -2,10 +2,15 @@ package org.fulcrum.runtime.job.examination;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.Containers;
+import org.fulcrum.runtime.job.family.NodeTies;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
@@ -19,6 +24,7 @@ public final class ContainerFiles implements AutoCloseable {
     private final Containers.Found found;
     private final UserAgent agent;
     private final ScratchListing listing;
+    private Optional<SessionFiles> session = Optional.empty();
 
     ContainerFiles(Agent root, JobUser user, Containers.Found found) {
         this.found = found;
@@ -26,8 +32,51 @@ public final class ContainerFiles implements AutoCloseable {
         listing = new ScratchListing(agent);
     }
 
-    /** Lists the file systems in memory. Must be called first. */
-    void list() {
+    /** Lists the files, and adds the findings to the inventory. Must be called first. */
+    void read(Agent root, JobInventory inventory) throws IOException {
+        if (found.hasOwnUsers()) {
+            NodeTies.checkNamespaceLimit(root, agent.user(), found.firstPid(), inventory.findings());
+        }
+        if (found.hasOwnIpc() && hasIpcObjects()) {
+            inventory
+                    .findings()
+                    .block(
+                            ObstacleKind.NAMESPACE,
+                            found.firstPid(),
+                            "the IPC namespace of its container has objects; start the container without that namespace");
+        }
+        session = found.starter()
+                .flatMap(starter ->
+                        inventory.imageOf(starter).map(image -> new SessionFiles(root, agent.user(), starter, image)));
+        if (session.isPresent()) {
+            session.get().read();
+            // No cache has this name. So a silent server fails the examination, and not the freeze.
+            agent.call(Nr.ACCESS, "/.fulcrum-" + System.nanoTime(), 0);
+        }
+        listMemoryFiles();
+    }
+
+    /** Each table has a heading. A container without /proc may have any objects. */
+    private boolean hasIpcObjects() {
+        return Stream.of("shm", "sem", "msg")
+                        .anyMatch(kind ->
+                                agent.read("/proc/sysvipc/" + kind).lines().count() != 1)
+                || found.plan().mounts().stream()
+                        .anyMatch(mount -> mount.kind() == Container.Kind.MQUEUE
+                                && !agent.list(mount.point()).isEmpty());
+    }
+
+    public Optional<SessionFiles> session() {
+        return session;
+    }
+
+    long usedBytes() {
+        return Stream.concat(entries().stream(), session.stream().flatMap(files -> files.entries().stream()))
+                .mapToLong(ScratchEntry::usedBytes)
+                .sum();
+    }
+
+    private void listMemoryFiles() {
         List<Container.Mount> mounts = found.plan().mounts();
         mounts.forEach(mount -> listing.skip(mount.point()));
         mounts.stream()
@@ -65,12 +114,26 @@ public final class ContainerFiles implements AutoCloseable {
                         .map(path -> new Container.File(file.index(), path))
                         .stream())
                 .toList();
+        List<UsedFile> inImage = used.stream()
+                .filter(file -> placeOf(file)
+                        .filter(place -> place.mount().point().isEmpty())
+                        .isPresent())
+                .toList();
         return new Container(
-                found.members(), found.uid(), found.gid(), found.plan().mounts(), entries(), files);
+                found.members(),
+                found.uid(),
+                found.gid(),
+                found.plan().mounts(),
+                entries(),
+                files,
+                session.stream().map(own -> own.describe(found.plan(), inImage)).toList(),
+                found.userNamespaceOf(),
+                found.hasOwnIpc());
     }
 
     @Override
     public void close() {
+        session.ifPresent(SessionFiles::close);
         agent.close();
     }
 }

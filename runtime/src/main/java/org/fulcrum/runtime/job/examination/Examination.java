@@ -4,6 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.container.ContainerImage;
+import org.fulcrum.runtime.job.holding.BrokenConnection;
+import org.fulcrum.runtime.job.holding.DatagramClient;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.ipc.SystemVObjects;
@@ -35,10 +38,7 @@ public record Examination(
     /** Returns the size of the files that must be copied, or of those among them that are memory. */
     public long fileBytes(boolean onlyMemory) {
         return systemV.usedBytes()
-                + containers.stream()
-                        .flatMap(container -> container.entries().stream())
-                        .mapToLong(ScratchEntry::usedBytes)
-                        .sum()
+                + containers.stream().mapToLong(ContainerFiles::usedBytes).sum()
                 + scratch.stream()
                         .filter(entry ->
                                 entry.hasContent() && (!onlyMemory || FileCalls.isIn(entry.path(), "/dev/shm")))
@@ -50,6 +50,26 @@ public record Examination(
                                 : files.get(file.index()).isCopied())
                         .mapToLong(file -> file.status().usedBytes())
                         .sum();
+    }
+
+    /** Returns whether the image of the job may have parts that release 0.3 cannot read. */
+    public boolean needsImageAdditions() {
+        return inventory.containers().stream()
+                        .anyMatch(found ->
+                                found.starter().isPresent() || found.hasOwnIpc() || found.userNamespaceOf() != 0)
+                || inventory.openFiles().stream()
+                        .anyMatch(file ->
+                                file.content() instanceof BrokenConnection || file.content() instanceof DatagramClient);
+    }
+
+    /** Returns the programs that serve the images of containers. */
+    public List<String> imageServers() {
+        return containers.stream()
+                .flatMap(container -> container.session().stream())
+                .flatMap(session -> session.server().stream())
+                .map(ContainerImage.Server::program)
+                .distinct()
+                .toList();
     }
 
     @Override

@@ -9,12 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.input.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartLink;
+import org.fulcrum.runtime.job.ResetRules;
 import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.job.family.NodeTies;
@@ -24,9 +26,11 @@ import org.fulcrum.runtime.job.ipc.SystemVObjects;
 import org.fulcrum.runtime.job.scratch.ScratchClaims;
 import org.fulcrum.runtime.job.scratch.ScratchListing;
 import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.sys.JobUnits;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.mailbox.JobMailboxes;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.platform.JobUser;
@@ -42,6 +46,7 @@ public final class JobExaminer implements AutoCloseable {
     private final Job job;
     private final BatchSystem batchSystem;
     private final boolean nohup;
+    private final ResetRules resets;
     private final FileTarget target;
 
     /** A process with the job's mounts; 0 if the job has those of the node. */
@@ -65,6 +70,7 @@ public final class JobExaminer implements AutoCloseable {
             Agent.Programs programs,
             FileHashes hashes,
             List<String> scratchDirectories,
+            PeerList resetPeers,
             Supplier<List<ScratchClaims.Claimant>> neighbours,
             Supplier<JobRelays> relays,
             Optional<Mailboxes> mailboxes,
@@ -72,12 +78,14 @@ public final class JobExaminer implements AutoCloseable {
             boolean isFirstHome) {}
 
     /** Starts the agents. With {@code nohup}, the job loses the streams of its caller. */
-    public JobExaminer(Node node, Job job, BatchSystem batchSystem, boolean nohup, FileTarget target)
+    public JobExaminer(
+            Node node, Job job, BatchSystem batchSystem, boolean nohup, ResetRules.Occasion occasion, FileTarget target)
             throws IOException {
         this.node = node;
         this.job = job;
         this.batchSystem = batchSystem;
         this.nohup = nohup;
+        resets = new ResetRules(target.staysOnNode() ? ResetRules.Occasion.CHECKPOINT : occasion, node.resetPeers());
         this.target = target;
         JobUser user = MemberChecks.userOf(job.firstPid());
         if (user.uid() != job.uid()) {
@@ -128,6 +136,7 @@ public final class JobExaminer implements AutoCloseable {
                 ownMountsPid == 0 ? model : ownMountsPid,
                 sources.scratchDirectories(node.scratchDirectories()),
                 nohup,
+                resets,
                 job.outputName(),
                 job.id() + "-" + job.epoch() + "-",
                 node.link(),
@@ -141,9 +150,7 @@ public final class JobExaminer implements AutoCloseable {
         List<ContainerFiles> containers = new ArrayList<>();
         try {
             for (Containers.Found found : inventory.containers()) {
-                NodeTies.checkNamespaceLimit(root, agent.user(), found.firstPid(), inventory.findings());
-                containers.add(new ContainerFiles(root, agent.user(), found));
-                containers.getLast().list();
+                addContainer(found, inventory, containers);
             }
             if (!batchSystem.keepsLimits()) {
                 NodeTies.checkControlGroups(root, members, inventory.findings());
@@ -186,6 +193,19 @@ public final class JobExaminer implements AutoCloseable {
             containers.forEach(ContainerFiles::close);
             inventory.close();
             throw e;
+        }
+    }
+
+    private void addContainer(Containers.Found found, JobInventory inventory, List<ContainerFiles> containers)
+            throws IOException {
+        try {
+            containers.add(new ContainerFiles(root, agent.user(), found));
+            containers.getLast().read(root, inventory);
+        } catch (IOException | KernelException e) {
+            if (ProcessId.of(found.firstPid()).isAlive()) {
+                throw e;
+            }
+            inventory.findings().blockUnreadable(found.firstPid(), e);
         }
     }
 

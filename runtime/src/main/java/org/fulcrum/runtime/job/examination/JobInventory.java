@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.Containers;
+import org.fulcrum.runtime.job.container.RunningStarter;
 import org.fulcrum.runtime.job.family.FamilyPlan;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberChecks;
@@ -32,6 +34,7 @@ import org.fulcrum.runtime.job.holding.HoldingReader;
 import org.fulcrum.runtime.job.holding.JobRelays;
 import org.fulcrum.runtime.job.holding.MemberFiles;
 import org.fulcrum.runtime.job.holding.OpenFile;
+import org.fulcrum.runtime.job.holding.OutsideConnection;
 import org.fulcrum.runtime.job.holding.Outsiders;
 import org.fulcrum.runtime.job.holding.PipeEnd;
 import org.fulcrum.runtime.job.holding.RegularFile;
@@ -65,6 +68,7 @@ public final class JobInventory implements AutoCloseable {
 
     private final Containers containers;
     private final Map<Integer, Integer> pidsInJob = new HashMap<>();
+    private final Map<Integer, UsedFile> imagesByStarter = new HashMap<>();
     private int namespaceLevel;
     private final DescriptorPool pool = new DescriptorPool();
     private final JobFindings findings = new JobFindings();
@@ -77,6 +81,7 @@ public final class JobInventory implements AutoCloseable {
     private @Nullable CallerStreams streams;
     private List<UsedFile> files = List.of();
     private List<Vma> attachments = List.of();
+    private List<OutsideConnection> outsideConnections = List.of();
 
     private interface Reading {
         void of(int pid) throws IOException;
@@ -103,8 +108,14 @@ public final class JobInventory implements AutoCloseable {
         namespaceLevel = MemberChecks.numbers(MemberChecks.status(scope.model()), "NSpid")
                         .size()
                 - 1;
-        forEach(members, this::readProcess);
-        MemberWorkers.map(List.copyOf(tables.keySet()), this::checkRights).forEach(findings::addAll);
+        Set<Integer> examined = containers.findStarters(members);
+        forEach(examined, this::readProcess);
+        MemberWorkers.map(
+                        tables.keySet().stream()
+                                .filter(pid -> !containers.isStarter(pid))
+                                .toList(),
+                        this::checkRights)
+                .forEach(findings::addAll);
         try {
             List<FamilyPlan.Birth> unusedPlan = FamilyPlan.of(family, PidNamespace.innerId(scope.firstPid()));
         } catch (IllegalArgumentException e) {
@@ -114,10 +125,11 @@ public final class JobInventory implements AutoCloseable {
         Outsiders outsiders = new Outsiders(members);
         UsedFiles used = new UsedFiles(scope, pool, outsiders, containers, findings);
         Map<Integer, Integer> ownPids = new HashMap<>(pidsInJob);
-        ownPids.keySet().retainAll(members);
+        ownPids.keySet().retainAll(examined);
         HoldingReader states = new HoldingReader(scope, descriptions, ownPids, outsiders, used, findings);
         streams = states.streams();
         openFiles.addAll(states.readAll(relays, root));
+        outsideConnections = states.outsideConnections();
         if (states.watchesReads()) {
             throw new JobRefused(
                     Obstacle.DESCRIPTOR,
@@ -129,17 +141,30 @@ public final class JobInventory implements AutoCloseable {
                 tables.keySet(),
                 pid -> memberFiles.put(
                         pid,
-                        new MemberFiles(
-                                used.ofLink(pid, "cwd").index(),
-                                used.ofLink(pid, "exe").index(),
-                                tables.getOrDefault(pid, List.of()),
-                                used.mappedBy(pid),
-                                states.watchesOf(pid),
-                                states.locksOf(pid))));
+                        containers.isStarter(pid)
+                                ? filesOfStarter(pid, used)
+                                : new MemberFiles(
+                                        used.ofLink(pid, "cwd").index(),
+                                        used.ofLink(pid, "exe").index(),
+                                        tables.getOrDefault(pid, List.of()),
+                                        used.mappedBy(pid),
+                                        states.watchesOf(pid),
+                                        states.locksOf(pid))));
         files = used.all();
         attachments = used.attachments();
         memberFiles.keySet().forEach(pid -> checkLocks(pid, outsiders));
         IdentityChecks.checkStartTimes(this);
+    }
+
+    /** A starter keeps only its standard streams. It has left its working directory, so that of its program counts. */
+    private MemberFiles filesOfStarter(int pid, UsedFiles used) {
+        Optional<RunningStarter> starter = Optional.ofNullable(starters().get(pid));
+        starter.flatMap(RunningStarter::session)
+                .ifPresent(session -> imagesByStarter.put(pid, used.ofImage(session.image())));
+        int directory = used.ofLink(starter.map(RunningStarter::program).orElse(pid), "cwd")
+                .index();
+        return new MemberFiles(
+                directory, directory, tables.getOrDefault(pid, List.of()), List.of(), List.of(), List.of());
     }
 
     /** A lock is free for a moment between the two homes. A process that has the file open may try to take it then. */
@@ -174,23 +199,27 @@ public final class JobInventory implements AutoCloseable {
         }
     }
 
-    private void forEach(Set<Integer> pids, Reading reading) {
-        pids.forEach(pid -> attempt(pid, reading, findings));
-    }
-
     /** A running process may end or change at any step. */
-    private static void attempt(int pid, Reading reading, JobFindings found) {
-        try {
-            reading.of(pid);
-        } catch (IOException | KernelException e) {
-            found.block(Obstacle.BUSY, pid, "it could not be examined (" + e.getMessage() + "); try again");
+    private void forEach(Set<Integer> pids, Reading reading) throws JobRefused {
+        for (int pid : pids) {
+            try {
+                reading.of(pid);
+            } catch (JobRefused e) {
+                throw e;
+            } catch (IOException | KernelException e) {
+                findings.blockUnreadable(pid, e);
+            }
         }
     }
 
     private JobFindings checkRights(int pid) {
         JobFindings found = new JobFindings();
-        int mountModel = containers.of(pid).map(Containers.Found::firstPid).orElse(scope.mountModel());
-        attempt(pid, _ -> MemberChecks.check(pid, mountModel, scope, found), found);
+        try {
+            MemberChecks.check(
+                    pid, containers.of(pid).map(Containers.Found::firstPid).orElse(scope.mountModel()), scope, found);
+        } catch (IOException | KernelException e) {
+            found.blockUnreadable(pid, e);
+        }
         return found;
     }
 
@@ -225,7 +254,7 @@ public final class JobInventory implements AutoCloseable {
         List<MemberFiles.Descriptor> table = new ArrayList<>();
         Set<Integer> ofDeputy = Set.copyOf(RuntimeSockets.of(pid));
         for (Holder holder : Holder.allOf(pid)) {
-            if (ofDeputy.contains(holder.number())) {
+            if (ofDeputy.contains(holder.number()) || containers.isStarter(pid) && holder.number() > 2) {
                 continue;
             }
             List<Description> alike = descriptionsByLink.computeIfAbsent(holder.link(), _ -> new ArrayList<>());
@@ -258,6 +287,16 @@ public final class JobInventory implements AutoCloseable {
         return containers.all();
     }
 
+    /** Returns the starters of Apptainer by their pids. */
+    public Map<Integer, RunningStarter> starters() {
+        return containers.starters();
+    }
+
+    /** Returns empty if the container has just ended. */
+    Optional<UsedFile> imageOf(RunningStarter starter) {
+        return Optional.ofNullable(imagesByStarter.get(starter.pid()));
+    }
+
     /** Returns the pid by which the job knows a process. A container may know it by another one. */
     public int pidInJob(int pid) {
         return Objects.requireNonNull(pidsInJob.get(pid), "a frozen process has ended");
@@ -286,6 +325,11 @@ public final class JobInventory implements AutoCloseable {
     /** Returns the runtime's descriptor for one of the {@link #openFiles}. */
     public int descriptorOf(int openFile) {
         return descriptions.get(openFile).fd();
+    }
+
+    /** Returns the live connections that may be reset. */
+    public List<OutsideConnection> outsideConnections() {
+        return outsideConnections;
     }
 
     /** Returns the mappings of System V segments. */

@@ -26,11 +26,6 @@ public record EarlyFamily(List<FamilyPlan.Birth> births, List<Carried> carried) 
     /** A process whose pages wait in its ancestor {@code carrier}. */
     public record Carried(int pid, int carrier) {}
 
-    /** Selects the births that some processes outside of containers need. */
-    public static EarlyFamily of(List<FamilyPlan.Birth> all, Set<Integer> pids) {
-        return of(all, pids, Set.of());
-    }
-
     /** Selects the births and the carriers that some processes need. */
     public static EarlyFamily of(List<FamilyPlan.Birth> all, Set<Integer> pids, Set<Integer> inContainers) {
         Map<Integer, FamilyPlan.Birth> byPid = byPid(all);

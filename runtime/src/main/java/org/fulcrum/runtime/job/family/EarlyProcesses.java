@@ -114,9 +114,9 @@ public final class EarlyProcesses implements AutoCloseable {
         return agent(FamilyPlan.KEEPER).localPid();
     }
 
-    /** Returns the pid of one agent on this node. */
+    /** Returns the pid on this node of the agent that receives the pages of a process. */
     public int localPid(int pid) {
-        return agent(pid).localPid();
+        return agent(family.holderOf(pid)).localPid();
     }
 
     /** Returns the pids of all agents on this node. */

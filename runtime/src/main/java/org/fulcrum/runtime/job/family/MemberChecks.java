@@ -29,7 +29,8 @@ public final class MemberChecks {
             "root", "ns/mnt", "ns/user", "ns/net", "ns/ipc", "ns/uts", "ns/pid", "ns/pid_for_children", "ns/time");
 
     /** The links in /proc/PID in which a container may differ from its job. */
-    private static final List<String> OWN_LINKS = List.of("root", "ns/mnt", "ns/user", "ns/pid", "ns/pid_for_children");
+    private static final List<String> OWN_LINKS =
+            List.of("root", "ns/mnt", "ns/user", "ns/ipc", "ns/pid", "ns/pid_for_children");
 
     private static final List<String> RESTRICTIONS = List.of("Seccomp", "Seccomp_filters");
     private static final Pattern UNCONFINED =

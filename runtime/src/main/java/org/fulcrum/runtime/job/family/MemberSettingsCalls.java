@@ -41,12 +41,19 @@ public final class MemberSettingsCalls {
     private static final int CAPABILITY_BYTES = 24;
     private static final int CURRENT_PERSONALITY = -1;
 
+    /**
+     * SECBIT_NO_SETUID_FIXUP and SECBIT_KEEP_CAPS with their locks. They mean nothing to a process without
+     * capabilities.
+     */
+    private static final long KEEPING_BITS = 0x3c;
+
     private MemberSettingsCalls() {}
 
     public static MemberSettings read(TracedProcess process) {
         int pid = process.pid();
         SystemCalls calls = SystemCalls.in(process, process.leader());
-        if (calls.call(Nr.PRCTL, PR_GET_SECUREBITS) != 0) {
+        long secureBits = calls.call(Nr.PRCTL, PR_GET_SECUREBITS);
+        if (secureBits != 0 && ((secureBits & ~KEEPING_BITS) != 0 || ProcFs.statusMask(pid, "CapPrm") != 0)) {
             throw new IllegalStateException("the target node cannot apply the securebits of process " + pid);
         }
         ByteBuffer timer = struct(ITIMERVAL_BYTES);
@@ -78,6 +85,11 @@ public final class MemberSettingsCalls {
                 option(SystemCalls.in(process, tid), PR_GET_PDEATHSIG),
                 capabilitiesOf(process.hostTid(tid)),
                 noNewPrivileges);
+    }
+
+    /** Returns the signal that the first thread gets when its parent ends; 0 for none. */
+    public static int parentDeathSignal(TracedProcess process) {
+        return option(SystemCalls.in(process, process.leader()), PR_GET_PDEATHSIG);
     }
 
     private static byte[] capabilitiesOf(int localTid) {

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job.family;
 
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Set;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /**
@@ -16,6 +17,9 @@ public final class NextPids {
     /** The kernel continues above this pid when it has reached pid_max. */
     private static final int MIN_PID = 300;
 
+    private static final int FREE_IDS = 1_024;
+    private static final int MAX_ATTEMPTS = 16;
+
     /** A new runtime cannot see where the jobs of its predecessor count, so its first step is random. */
     private static final NextPids OF_NODE = new NextPids(new SecureRandom().nextDouble());
 
@@ -25,9 +29,17 @@ public final class NextPids {
         this.position = position;
     }
 
-    /** Returns the value of ns_last_pid for the next job that arrives at this node. */
-    public static int forNewJob() {
-        return OF_NODE.next(kernelNumber("ns_last_pid"), kernelNumber("pid_max"));
+    /**
+     * Returns the value of ns_last_pid for the next job that arrives at this node. The following ids are free if
+     * possible, because FUSE servers create threads before the job has its own.
+     */
+    public static int forNewJob(Set<Integer> usedIds) {
+        for (int attempt = 1; ; attempt++) {
+            int last = OF_NODE.next(kernelNumber("ns_last_pid"), kernelNumber("pid_max"));
+            if (attempt == MAX_ATTEMPTS || usedIds.stream().noneMatch(id -> id > last && id <= last + FREE_IDS)) {
+                return last;
+            }
+        }
     }
 
     private static int kernelNumber(String name) {

@@ -20,7 +20,9 @@ public sealed interface Holding
                 FreedStream,
                 RelayedStream,
                 PidDescriptor,
-                FileWatcher {
+                FileWatcher,
+                BrokenConnection,
+                DatagramClient {
     /**
      * Creates the object, and returns a descriptor of the runtime that the builder closes. Returns -1 if each holder
      * gets its descriptor in another way.

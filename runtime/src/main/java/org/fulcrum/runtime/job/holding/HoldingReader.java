@@ -65,6 +65,7 @@ public final class HoldingReader {
     private final Map<Integer, List<MemberFiles.Watch>> watchesByPid = new HashMap<>();
     private final Map<Integer, List<FileLock>> locksByPid = new HashMap<>();
     private final Map<Long, Boolean> isFuseByDevice = new HashMap<>();
+    private final List<OutsideConnection> outsideConnections = new ArrayList<>();
     private boolean watchesReads;
     private int diagnosis = -1;
 
@@ -125,7 +126,11 @@ public final class HoldingReader {
                 return streams.replace(file, text);
             }
             findings.add(
-                    e.blocker().withText(text + remedy(e.blocker(), file)),
+                    e.blocker()
+                            .withText(text
+                                    + e.remedy()
+                                            .map(advice -> "; " + advice)
+                                            .orElseGet(() -> remedy(e.blocker(), file))),
                     file.first().pid());
             return new OpenFile(file.flags(), new FreedStream());
         }
@@ -139,6 +144,14 @@ public final class HoldingReader {
             return "; a multi-node job can move if it starts with `fulcrum run --nodes`";
         }
         return Obstacle.BUSY.causes(blocker) ? "; try again" : "; wait until the job has closed it";
+    }
+
+    /**
+     * Returns whether the connections of a process lead to further processes of its job, which no reset would spare.
+     */
+    static boolean reachesOwnProcesses(int pid) {
+        String name = ProcFs.status(pid, "Name").orElse("");
+        return LAUNCHERS.contains(name) || name.equals("srun") || name.equals("ssh");
     }
 
     private Holding content(Description file) throws Unmovable {
@@ -178,7 +191,14 @@ public final class HoldingReader {
         if (outsiders.shares(socket)) {
             throw Unmovable.shared();
         }
-        if (Descriptors.option(socket.fd(), SO_DOMAIN) == AF_UNIX) {
+        int domain = Descriptors.option(socket.fd(), SO_DOMAIN);
+        if (domain == AF_NETLINK) {
+            return DatagramClient.readNetlink(socket);
+        }
+        if (domain == AF_UNIX && DatagramClient.isOfLog(socket)) {
+            return DatagramClient.readLog(socket);
+        }
+        if (domain == AF_UNIX) {
             SocketState state = SocketState.ofUnix(socket.status().inode(), this);
             if (socket.first().info("scm_fds", 10) > 0) {
                 throw new Unmovable(Obstacle.BUSY, "has unread descriptors");
@@ -202,7 +222,7 @@ public final class HoldingReader {
         if (SocketKind.isUdp(socket.fd())) {
             return UnconnectedSocket.readUdp(socket, this);
         }
-        throw new Unmovable(ObstacleKind.OTHER_SOCKET, "is no socket of Unix, TCP or UDP");
+        throw new Unmovable(ObstacleKind.OTHER_SOCKET, "is no socket of Unix, TCP, UDP or netlink");
     }
 
     /** Returns the entries that a process must add to its epoll instances. */
@@ -213,6 +233,11 @@ public final class HoldingReader {
     /** Returns the locks that a process must take. */
     public List<FileLock> locksOf(int pid) {
         return locksByPid.computeIfAbsent(pid, _ -> new ArrayList<>());
+    }
+
+    /** Returns the live connections that may be reset. */
+    public List<OutsideConnection> outsideConnections() {
+        return outsideConnections;
     }
 
     /** Returns the streams that the job shares with its caller. */

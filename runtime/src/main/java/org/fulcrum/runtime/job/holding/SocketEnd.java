@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job.holding;
 
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
+import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_PEEK;
@@ -25,8 +26,10 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.NameCaches;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.OutsidePeer;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.net.RuntimeSockets;
+import org.fulcrum.runtime.linux.network.TcpRepair;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.mailbox.JobMailboxes;
@@ -60,7 +63,7 @@ public record SocketEnd(
     /** The library of sssd keeps this connection after each lookup of a user, and connects again if it is closed. */
     private static final String USER_DIRECTORY = "/var/lib/sss/pipes/nss";
 
-    static SocketEnd readUnix(Description socket, SocketState state, HoldingReader job) throws Unmovable {
+    static Holding readUnix(Description socket, SocketState state, HoldingReader job) throws Unmovable {
         if (Descriptors.option(socket.fd(), SO_TYPE) == SOCK_DGRAM
                 && SocketState.address(socket.fd(), Nr.GETSOCKNAME).length > 0) {
             throw new Unmovable(Obstacle.DESCRIPTOR, "is a named socket for datagrams, which is in use");
@@ -75,15 +78,27 @@ public record SocketEnd(
         if (!state.peer().isEmpty() && NameCaches.isSocketOfNscd(peerPath)) {
             throw new Unmovable(Obstacle.BUSY, "is a request to nscd");
         }
+        if (!state.peer().isEmpty() && FileCalls.name(peerPath).startsWith("munge.socket")) {
+            throw new Unmovable(Obstacle.BUSY, "is a request to munge");
+        }
+        boolean isStream = Descriptors.option(socket.fd(), SO_TYPE) == SOCK_STREAM;
         if (!state.peer().isEmpty() && !job.hasSocket(state.peer()) && !peerPath.equals(USER_DIRECTORY)) {
-            throw new Unmovable(
+            Unmovable refusal = new Unmovable(
                     Obstacle.OUTSIDER,
                     "is connected to " + (peerPath.isEmpty() ? "a process" : peerPath) + " outside the job");
+            if (!isStream || !peerPath.startsWith("/")) {
+                throw refusal;
+            }
+            return BrokenConnection.readLive(socket, new OutsidePeer.Unix(peerPath), refusal, job);
         }
-        return read(socket, state, job);
+        return isStream && hasError(socket) ? BrokenConnection.readFailed(socket, job) : read(socket, state, job);
     }
 
-    static SocketEnd readTcp(Description socket, SocketState state, HoldingReader job) throws Unmovable {
+    private static boolean hasError(Description socket) {
+        return (FileCalls.events(socket.fd()) & POLLERR) != 0;
+    }
+
+    static Holding readTcp(Description socket, SocketState state, HoldingReader job) throws Unmovable {
         // The library of a moved process closes its express lanes, and sends again what they have lost.
         if (RuntimeSockets.isLane(socket.fd())) {
             byte[] none = {};
@@ -91,14 +106,15 @@ public record SocketEnd(
                     SocketKind.read(socket.fd()), socket.link(), "", none, BOTH_DIRECTIONS, none, none, List.of());
         }
         if (state.state() == TCP_CLOSE) {
-            return read(socket, new SocketState(TCP_CLOSE, socket.link(), "", BOTH_DIRECTIONS, 0, 0, ""), job);
+            return hasError(socket)
+                    ? BrokenConnection.readFailed(socket, job)
+                    : read(socket, new SocketState(TCP_CLOSE, socket.link(), "", BOTH_DIRECTIONS, 0, 0, ""), job);
         }
         boolean hasPeer = job.hasSocket(state.peer());
         if (!hasPeer
                 && SocketState.unsentOfClosedPeer(socket.fd(), job.scope().network())
                         .isEmpty()) {
-            throw new Unmovable(
-                    ObstacleKind.OUTSIDE_CONNECTION, "is a connection from " + state.key() + ", outside the job");
+            return readOutside(socket, state, job);
         }
         if (job.scope().isFrozen() && !hasPeer && state.state() != TCP_CLOSE_WAIT) {
             throw new Unmovable(Obstacle.BUSY, "has not received the last bytes of its peer yet");
@@ -109,6 +125,29 @@ public record SocketEnd(
             throw new Unmovable(Obstacle.BUSY, "has bytes that its peer has not received yet");
         }
         return read(socket, state, job);
+    }
+
+    private static Holding readOutside(Description socket, SocketState state, HoldingReader job) throws Unmovable {
+        byte[] peer = SocketState.address(socket.fd(), Nr.GETPEERNAME);
+        if (peer.length == 0) {
+            throw new Unmovable(Obstacle.BUSY, "is still connecting");
+        }
+        if (state.state() == TCP_CLOSE_WAIT
+                && SocketState.hasEnded(socket.fd())
+                && !CallerStreams.mayBeStream(socket)) {
+            return read(socket, state, job);
+        }
+        return BrokenConnection.readLive(
+                socket,
+                new OutsidePeer.Tcp(TcpRepair.hostOf(peer), SocketState.port(peer)),
+                new Unmovable(
+                        ObstacleKind.OUTSIDE_CONNECTION, "is a connection from " + state.key() + ", outside the job"),
+                job);
+    }
+
+    /** Reads an end that gets a new peer of its own. */
+    static SocketEnd readAlone(Description socket, HoldingReader job) throws Unmovable {
+        return read(socket, new SocketState(TCP_CLOSE, socket.link(), "", 0, 0, 0, ""), job);
     }
 
     private static SocketEnd read(Description socket, SocketState state, HoldingReader job) throws Unmovable {

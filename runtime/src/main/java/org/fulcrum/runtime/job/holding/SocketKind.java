@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job.holding;
 
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET6;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_IP;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_IPV6;
@@ -58,6 +59,8 @@ public record SocketKind(
         @Numbered(1) int domain,
         @Numbered(2) int type,
         @Numbered(3) List<Option> options) {
+    static final int SOL_NETLINK = 270;
+
     private static final int OPTION_BYTES = 16;
     private static final Map<Integer, List<Integer>> OPTIONS_BY_LEVEL = Map.of(
             SOL_SOCKET,
@@ -79,6 +82,10 @@ public record SocketKind(
             IPPROTO_IP, List.of(IP_TTL, IP_PKTINFO, IP_RECVERR, IP_MULTICAST_TTL, IP_MULTICAST_LOOP),
             IPPROTO_IPV6, List.of(IPV6_RECVPKTINFO));
 
+    /** NETLINK_PKTINFO, NETLINK_NO_ENOBUFS, NETLINK_CAP_ACK, NETLINK_EXT_ACK and NETLINK_GET_STRICT_CHK. */
+    private static final Map<Integer, List<Integer>> OPTIONS_OF_NETLINK =
+            Map.of(SOL_NETLINK, List.of(3, 5, 10, 11, 12));
+
     /** The arguments of setsockopt(2). */
     public record Option(
             @Numbered(1) int level,
@@ -90,6 +97,8 @@ public record SocketKind(
         addOptions(fd, OPTIONS_BY_LEVEL, options);
         if (isUdp(fd)) {
             addOptions(fd, OPTIONS_OF_UDP, options);
+        } else if (Descriptors.option(fd, SO_DOMAIN) == AF_NETLINK) {
+            addOptions(fd, OPTIONS_OF_NETLINK, options);
         }
         return new SocketKind(Descriptors.option(fd, SO_DOMAIN), Descriptors.option(fd, SO_TYPE), options);
     }

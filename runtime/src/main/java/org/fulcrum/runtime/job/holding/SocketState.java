@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.holding;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DIAG_BY_FAMILY;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_FIN_WAIT2;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_INFO;
@@ -122,7 +123,16 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
                 : OptionalInt.of((int) other.get().unconfirmedBytes());
     }
 
-    private static int port(byte[] address) {
+    /** Returns whether the peer of a TCP socket has closed or reset its end, and expects nothing more. */
+    static boolean hasEnded(int fd) {
+        int state = ofTcp(fd).state;
+        return state == TCP_CLOSE
+                || state == TCP_CLOSE_WAIT
+                        && TcpBacklog.isAcknowledged(fd)
+                        && !TcpActivity.of(fd).mayUpload();
+    }
+
+    static int port(byte[] address) {
         return ByteBuffer.wrap(address).getChar(2);
     }
 

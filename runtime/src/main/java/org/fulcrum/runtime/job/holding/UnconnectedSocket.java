@@ -19,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -61,14 +60,13 @@ public record UnconnectedSocket(
         return read(socket, state, hasMessages ? Datagram.peek(socket) : List.of(), job);
     }
 
-    static UnconnectedSocket readUdp(Description socket, HoldingReader job) throws Unmovable {
-        if (SocketState.address(socket.fd(), Nr.GETPEERNAME).length > 0) {
-            throw new Unmovable(ObstacleKind.OTHER_SOCKET, "is a connected UDP socket");
-        }
+    static Holding readUdp(Description socket, HoldingReader job) throws Unmovable {
         if ((FileCalls.events(socket.fd()) & POLLIN) != 0) {
             throw new Unmovable(Obstacle.BUSY, "has unread datagrams");
         }
-        return readPort(socket, new SocketState(TCP_CLOSE, "", "", 0, 0, 0, ""), job);
+        return SocketState.address(socket.fd(), Nr.GETPEERNAME).length > 0
+                ? DatagramClient.readUdp(socket, job)
+                : readPort(socket, new SocketState(TCP_CLOSE, "", "", 0, 0, 0, ""), job);
     }
 
     static UnconnectedSocket readPort(Description socket, SocketState state, HoldingReader job) throws Unmovable {

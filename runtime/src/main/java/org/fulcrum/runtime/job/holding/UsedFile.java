@@ -46,6 +46,8 @@ public final class UsedFile {
         SCRIPT,
         /** The job watches the file with inotify. */
         WATCHED,
+        /** The file or directory is the image of a container. */
+        IMAGE,
         /** The file is the mailbox of {@link UsedFile#pid}. */
         MAILBOX
     }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
+import org.fulcrum.runtime.job.Holder;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.NameCaches;
@@ -76,6 +77,14 @@ public final class UsedFiles {
     public UsedFile ofLink(int pid, String name) {
         String link = "/proc/" + pid + "/" + name;
         return of(pid, pool.add(RUNTIME.require("opening " + link, Nr.OPEN, link, O_PATH_CLOEXEC)));
+    }
+
+    /** Returns the image of a container. */
+    public UsedFile ofImage(Holder holder) {
+        UsedFile image = ofLink(holder.pid(), "fd/" + holder.number());
+        image.note(Use.OPEN, true);
+        image.note(Use.IMAGE, true);
+        return image;
     }
 
     /** Returns the files that a process has mapped. */

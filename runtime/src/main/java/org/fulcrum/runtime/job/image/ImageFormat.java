@@ -5,9 +5,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 
 /** What one release writes into images, and what it can read. Two nodes compare this before the freeze. */
 public final class ImageFormat {
+    /** The parts that release 0.4 has added. Only a job that has one of them needs a reader that knows them. */
+    private static final Set<String> ADDITIONS = Set.of(
+            "JobImage.starters",
+            "Container.image",
+            "Container.userNamespaceOf",
+            "Container.hasOwnIpc",
+            "MQUEUE",
+            "SESSION",
+            "BrokenConnection",
+            "DatagramClient");
+
     /** The format of this release. */
     public static final ImageFormat CURRENT = new ImageFormat(JobImage.class);
 
@@ -26,10 +38,14 @@ public final class ImageFormat {
     }
 
     /** Returns the name of the first required part of this format that another reader does not know. */
-    public Optional<String> missingIn(List<String> knownToReader) {
+    public Optional<String> missingIn(List<String> knownToReader, boolean needsAdditions) {
+        List<String> unneeded = required.keySet().stream()
+                .filter(path -> !needsAdditions && ADDITIONS.contains(required.get(path)))
+                .toList();
         Set<String> words = Set.copyOf(knownToReader);
         return required.entrySet().stream()
-                .filter(word -> !words.contains(word.getKey()))
+                .filter(word -> !words.contains(word.getKey())
+                        && unneeded.stream().noneMatch(path -> FileCalls.isIn(word.getKey(), path)))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }

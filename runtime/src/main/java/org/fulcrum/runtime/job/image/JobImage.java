@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.job.image;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.family.Kinship;
@@ -44,7 +46,25 @@ public record JobImage(
         @Numbered(12) Time time,
         @Numbered(13) List<Fork> forks,
         @Numbered(14) List<PartRoute> routes,
-        @Numbered(value = 15, optional = true) byte[] processors) {
+        @Numbered(value = 15, optional = true) byte[] processors,
+        @Numbered(16) List<Starter> starters) {
+
+    /**
+     * A starter of Apptainer. It is no member, because the new home replaces it.
+     *
+     * @param program its child in a container
+     * @param servesImage whether it has the image of that container; other starters may share it
+     * @param files only the standard streams and the directory count
+     * @param signals the numbers of its pending signals
+     */
+    public record Starter(
+            @Numbered(1) int pid,
+            @Numbered(2) int program,
+            @Numbered(3) boolean servesImage,
+            @Numbered(4) MemberFiles files,
+            @Numbered(5) List<Integer> signals,
+            @Numbered(6) int parentDeathSignal) {}
+
     /**
      * A living process.
      *
@@ -89,9 +109,21 @@ public record JobImage(
             @Numbered(3) List<MemoryArea> areas,
             @Numbered(4) byte[] pages) {}
 
-    /** Returns the first process. */
-    public Member first() {
-        return member(firstPid);
+    /** Returns the files of the first process. */
+    public MemberFiles firstFiles() {
+        return starters.stream()
+                .filter(starter -> starter.pid == firstPid)
+                .map(Starter::files)
+                .findFirst()
+                .orElseGet(() -> member(firstPid).files());
+    }
+
+    /** Returns the pids that the processes of containers have in the job. */
+    public Set<Integer> pidsInContainers() {
+        return containers.stream()
+                .flatMap(container -> container.members().stream())
+                .map(Container.Member::pid)
+                .collect(Collectors.toSet());
     }
 
     /** Returns a living process. */

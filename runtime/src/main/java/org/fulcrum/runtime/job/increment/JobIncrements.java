@@ -36,7 +36,7 @@ public final class JobIncrements implements AutoCloseable {
     private final CheckpointPlanner planner = new CheckpointPlanner();
     private final IncrementalCopy memory = new IncrementalCopy();
     private final PageFiles files = new PageFiles();
-    private Set<Integer> earlyPids = Set.of();
+    private EarlyFamily early = EarlyFamily.NONE;
 
     /** Returns the size of the parts that the next checkpoint may not have to write. */
     public long storedBytes() {
@@ -82,20 +82,14 @@ public final class JobIncrements implements AutoCloseable {
     /** Returns the parts of the frozen job that belong into page files. */
     public HeadStart headStart(Examination frozen) {
         JobInventory inventory = frozen.inventory();
-        Set<Integer> pids = EarlyFamily.of(
-                        FamilyPlan.of(
-                                inventory.family(),
-                                inventory.pidInJob(inventory.scope().firstPid())),
-                        memory.ids())
-                .pids();
-        // A builder can create the namespaces of a container only from the description.
-        boolean hasContainer = inventory.containers().stream()
-                .flatMap(container -> container.members().stream())
-                .anyMatch(member -> pids.contains(member.pid()));
-        earlyPids = hasContainer ? Set.of() : pids;
+        early = EarlyFamily.of(
+                FamilyPlan.of(
+                        inventory.family(), inventory.pidInJob(inventory.scope().firstPid())),
+                memory.ids(),
+                inventory.pidsInContainers());
         return new HeadStart(
-                earlyPids,
-                hasContainer ? HeadStart.NONE.selectors() : memory::selectorOf,
+                early.stagedPids(),
+                memory::selectorOf,
                 preservedFiles(frozen).stream().map(UsedFile::index).toList(),
                 Map.of());
     }
@@ -138,7 +132,12 @@ public final class JobIncrements implements AutoCloseable {
             copies.add(new PageIndex.Copy(file.index(), entry));
         }
         files.retainCopies(copies.stream().map(PageIndex.Copy::entry).collect(Collectors.toSet()));
-        return new PageIndex(List.copyOf(earlyPids), memories, copies, files.describe());
+        return new PageIndex(
+                List.copyOf(early.pids()),
+                memories,
+                copies,
+                files.describe(),
+                early.carried().stream().map(EarlyFamily.Carried::pid).toList());
     }
 
     /** Waits until the page file with a number is on the disk. Returns the files for the label. */

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.job.copy.JobBuilder;
 import org.fulcrum.runtime.job.copy.NewFiles;
 import org.fulcrum.runtime.job.copy.Staging;
@@ -65,7 +65,7 @@ public final class PageFileReader implements JobBuilder.StagingSource, AutoClose
 
     @Override
     public Staging stagingFor(JobImage image) throws IOException {
-        if (!index.earlyPids().isEmpty()) {
+        if (!index.earlyPids().isEmpty() || !index.carriedPids().isEmpty()) {
             stageMemories(image);
         }
         Map<Integer, Integer> copiesByIndex = new HashMap<>();
@@ -96,8 +96,11 @@ public final class PageFileReader implements JobBuilder.StagingSource, AutoClose
     }
 
     private void stageMemories(JobImage image) throws IOException {
-        EarlyFamily family =
-                EarlyFamily.of(FamilyPlan.of(image.family(), image.firstPid()), Set.copyOf(index.earlyPids()));
+        EarlyFamily family = EarlyFamily.of(
+                FamilyPlan.of(image.family(), image.firstPid()),
+                Stream.concat(index.earlyPids().stream(), index.carriedPids().stream())
+                        .collect(Collectors.toSet()),
+                image.pidsInContainers());
         EarlyProcesses processes =
                 new EarlyProcesses(place.root, family, image.time().clocks(), place.confinement);
         early = Optional.of(processes);

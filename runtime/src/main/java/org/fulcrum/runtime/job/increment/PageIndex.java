@@ -10,17 +10,19 @@ import org.fulcrum.runtime.platform.PageRuns;
  *
  * @param earlyPids the processes that must exist before the page files are read
  * @param files in the order of the label's page files
+ * @param carriedPids the processes of containers, whose pages wait in an early process
  */
 public record PageIndex(
         @Numbered(1) List<Integer> earlyPids,
         @Numbered(2) List<Memory> memories,
         @Numbered(3) List<Copy> copies,
-        @Numbered(4) List<Contents> files) {
+        @Numbered(4) List<Contents> files,
+        @Numbered(5) List<Integer> carriedPids) {
     /** The name of the entry. */
     public static final String ENTRY = "index";
 
     /** The index of an image without page files. */
-    public static final PageIndex NONE = new PageIndex(List.of(), List.of(), List.of(), List.of());
+    public static final PageIndex NONE = new PageIndex(List.of(), List.of(), List.of(), List.of(), List.of());
 
     /** The areas of a process that have pages in the files. */
     public record Memory(@Numbered(1) int pid, @Numbered(2) List<MemoryArea> areas) {}

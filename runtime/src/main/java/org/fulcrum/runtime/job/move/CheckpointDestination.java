@@ -12,7 +12,6 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenJob;
-import org.fulcrum.runtime.job.copy.FrozenMember;
 import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.holding.Relay;
@@ -80,14 +79,13 @@ public final class CheckpointDestination extends ImageDestination {
         files = new CheckpointDraft(draft.directory(), record.epoch(), context.agentOf(move.user(), 0));
         long trackedBytes = increments.storeRounds(
                 files.pages(),
-                JobPrecopy.largeProcesses(
-                        context, preflight, handover, progress.timing(), pid -> !JobPrecopy.isInContainer(pid)),
+                JobPrecopy.largeProcesses(context, preflight, handover, progress.timing()),
                 () -> context.home().members(move.job()));
         files.image().prepare(Math.max(0, offeredBytes - Math.max(trackedBytes, increments.storedBytes())));
     }
 
     @Override
-    public HeadStart headStart(Examination frozen, List<FrozenMember> members) {
+    public HeadStart headStart(Examination frozen) {
         return increments.headStart(frozen);
     }
 

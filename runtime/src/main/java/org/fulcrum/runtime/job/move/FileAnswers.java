@@ -4,8 +4,12 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
 import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.container.ImageServers;
 import org.fulcrum.runtime.job.examination.SharingProof;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
@@ -52,8 +56,19 @@ public final class FileAnswers implements AutoCloseable {
             case JobMessage.Compare compare ->
                 new JobMessage.Compared(
                         compare.files().stream().map(this::compare).toList());
+            case JobMessage.CheckImages images ->
+                new JobMessage.Answer(imageBlockers(context, user, images.servers()), List.of());
             default -> throw new IOException("received a message that does not belong to a move");
         };
+    }
+
+    static List<Reason> imageBlockers(JobContext context, JobUser user, List<String> servers) {
+        try (UserAgent probe = context.agentOf(user, 0)) {
+            return ImageServers.obstacle(probe, servers).stream()
+                    .map(cause -> Obstacle.TARGET.blocker(
+                            context.self() + " cannot mount the image of Apptainer, because " + cause))
+                    .toList();
+        }
     }
 
     /** Compares a file of another node with the local file of the same path, if the user may read that file. */

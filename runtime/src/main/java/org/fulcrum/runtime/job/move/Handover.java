@@ -49,8 +49,7 @@ public final class Handover {
         this.record = record;
         this.attended = attended;
         this.onEnd = onEnd;
-        copy = new FrozenCopy(
-                context.settings().runDirectory().resolve("frozen-jobs").resolve(record.moveId()));
+        copy = context.copyOf(record);
     }
 
     public MoveRecord record() {

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.copy.FrozenJob;
+import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.Sharing;
 import org.fulcrum.runtime.job.examination.SharingProof;
 import org.fulcrum.runtime.job.family.MemberChecks;
@@ -150,6 +151,14 @@ abstract class ImageDestination implements JobDestination {
                 .toList();
     }
 
+    /** This node stands for those on which the job may resume. */
+    @Override
+    public List<Reason> check(Examination running) {
+        return running.inventory().starters().isEmpty()
+                ? List.of()
+                : FileAnswers.imageBlockers(context, agent.user(), running.imageServers());
+    }
+
     /** Begins an image in the directory with a name. */
     Draft beginDraft(String name, MoveRecord record, JobPreflight preflight, MoveProgress progress) throws IOException {
         draft = new Draft(
@@ -181,7 +190,8 @@ abstract class ImageDestination implements JobDestination {
                         file.path(),
                         stored.hasPeers() && file.has(UsedFile.Use.WRITTEN),
                         file.has(UsedFile.Use.LOCKED),
-                        job.examination().files().get(file.index()).isCopied()))
+                        job.examination().files().get(file.index()).isCopied(),
+                        file.has(UsedFile.Use.IMAGE)))
                 .toList();
         writer.writeRecord(FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(draft().ofJob, watched)));
         memoryBytes = job.memoryBytes() + job.examination().fileBytes(true);

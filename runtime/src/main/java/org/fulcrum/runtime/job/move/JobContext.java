@@ -16,6 +16,7 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
+import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.job.copy.KeptFiles;
 import org.fulcrum.runtime.job.examination.ProvenDirectories;
 import org.fulcrum.runtime.job.increment.NodeIncrements;
@@ -92,6 +93,10 @@ public record JobContext(
     /** Returns the job network of a part that has run on this node. */
     Optional<PartNetwork> networkOf(Job job) {
         return networks.ofRunning(job.id()).filter(network -> network.job().epoch() == job.epoch());
+    }
+
+    FrozenCopy copyOf(MoveRecord record) {
+        return new FrozenCopy(settings.runDirectory().resolve("frozen-jobs").resolve(record.moveId()));
     }
 
     JobMailboxes mailboxesOf(MoveRecord record) {

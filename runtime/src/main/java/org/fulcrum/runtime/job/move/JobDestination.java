@@ -7,7 +7,6 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.copy.FrozenJob;
-import org.fulcrum.runtime.job.copy.FrozenMember;
 import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.FileTarget;
@@ -32,11 +31,14 @@ public interface JobDestination extends FileTarget, AutoCloseable {
     /** Returns the findings about a job that needs this much further memory. A blocker ends the move. */
     List<Reason> offer(Job job, JobUser user, Reservation.Cpu cpu, long bytes) throws IOException;
 
+    /** Returns why the destination could not rebuild the states of a job that still runs. */
+    List<Reason> check(Examination running) throws IOException;
+
     /** Begins the move, whose first record is stored. May copy memory while the job runs. */
     void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException;
 
     /** Returns the parts of the frozen job that have arrived already. */
-    HeadStart headStart(Examination frozen, List<FrozenMember> members);
+    HeadStart headStart(Examination frozen);
 
     /** Returns the size of the files in memory that have arrived already. */
     long earlyFileBytes();

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.container.ApptainerProcesses;
 import org.fulcrum.runtime.job.copy.FrozenMember;
 import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.network.PartNetwork;
@@ -118,7 +119,10 @@ final class JobFreeze implements AutoCloseable {
         List<ProcessId> running = new ArrayList<>();
         for (int pid : pids) {
             ProcessId process = ProcessId.of(pid);
-            if (!frozen.containsKey(pid) && ProcFs.hasFirstThread(pid, process.startTicks()) && !takeDeputy(process)) {
+            if (!frozen.containsKey(pid)
+                    && ProcFs.hasFirstThread(pid, process.startTicks())
+                    && !ApptainerProcesses.isServer(pid)
+                    && !takeDeputy(process)) {
                 running.add(process);
             }
         }

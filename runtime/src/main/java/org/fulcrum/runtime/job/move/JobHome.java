@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.input.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.store.JobStore;
@@ -48,6 +49,9 @@ public interface JobHome {
 
     /** Returns the directories of which a job gets private versions, unless both nodes share them. */
     List<String> scratchDirectories();
+
+    /** Returns the servers whose connections the site allows to reset. */
+    PeerList resetPeers();
 
     /** Returns whether a drain of this node is ordered, so that the machine may shut down at any time. */
     boolean isDrained();

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.ResetRules;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.FileTarget;
 import org.fulcrum.runtime.job.examination.JobExaminer;
@@ -64,7 +65,7 @@ public record JobInspection(
                 .filter(pid -> !isAway.test(pid))
                 .forEach(pid -> reasons.addAll(Preflight.examineMember(pid).reasons()));
         JobPreflight.sizeBlocker(pids).ifPresent(reasons::add);
-        try (JobExaminer examiner = new JobExaminer(node, job, batchSystem, false, target);
+        try (JobExaminer examiner = new JobExaminer(node, job, batchSystem, false, ResetRules.Occasion.MOVE, target);
                 Examination result = examiner.examineRepeatedly(members, false)) {
             reasons.addAll(result.reasons());
         }

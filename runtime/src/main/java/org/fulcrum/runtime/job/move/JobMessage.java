@@ -76,6 +76,9 @@ public sealed interface JobMessage {
     /** One result per file. */
     record Compared(List<FileIdentity.Match> matches) implements JobMessage {}
 
+    /** Asks whether the user can mount the images of containers with these servers. The answer is {@link Answer}. */
+    record CheckImages(List<String> servers) implements JobMessage {}
+
     /** Announces a move. The answer is {@link Begun}. */
     record Begin(String moveId, ProcessTerms terms) implements JobMessage {}
 

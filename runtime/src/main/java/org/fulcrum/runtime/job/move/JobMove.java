@@ -103,6 +103,7 @@ public final class JobMove {
     private MoveResult attempt(Handover handover) {
         try {
             new JobFreeze(context, handover).gather();
+            preflight.awaitMoment(progress);
             progress.failIfCancelled();
             progress.phase(MovePhase.BUILD);
             destination.begin(handover, preflight, progress);
@@ -143,6 +144,7 @@ public final class JobMove {
     }
 
     private List<Reason> freezeAndHandOver(Handover handover) throws IOException, MoveFailed {
+        preflight.awaitMoment(progress);
         progress.failIfCancelled();
         progress.phase(MovePhase.FREEZE);
         progress.programFrozen();
@@ -159,8 +161,8 @@ public final class JobMove {
                 if (!blockers.isEmpty()) {
                     return blockers;
                 }
-                FrozenJob frozen = FrozenJob.capture(
-                        preflight.agent(), found, freeze.members(), destination.headStart(found, freeze.members()));
+                FrozenJob frozen =
+                        FrozenJob.capture(preflight.agent(), found, freeze.members(), destination.headStart(found));
                 blockers = offer(members, frozen);
                 if (blockers.isEmpty()) {
                     write(handover, frozen);
@@ -207,6 +209,7 @@ public final class JobMove {
         }
         progress.beginCommit();
         JobParticipants.of(context, handover.record()).run(JobParticipant::beforeCommit);
+        long pendingSignals = LateSignals.movedWith(job.firstPid(), freeze.members());
         LateSignals.noteCapture(handover.copy(), freeze.members(), found.inventory());
         freeze.leaveWaiting();
         handover.succeed(
@@ -214,7 +217,7 @@ public final class JobMove {
                 new MoveRecord.Copy(
                         handover.record().copy().keeper(),
                         frozen.locks(),
-                        frozen.pendingSignals(),
+                        pendingSignals,
                         nodeScratch,
                         isInPlace ? List.of() : preflight.namedPaths(found),
                         frozen.errorFile(),
@@ -227,6 +230,8 @@ public final class JobMove {
         fileBytes = found.fileBytes(false);
         if (!isInPlace) {
             removeOriginals = found.systemV()::removeOwn;
+            new ConnectionResets(context, handover.record())
+                    .abort(found.inventory().outsideConnections());
         }
     }
 
@@ -252,8 +257,14 @@ public final class JobMove {
         return relays;
     }
 
-    /** Returns the warnings from before the freeze, and those of other kinds that only the frozen job has. */
-    private static List<Reason> warningsOf(List<Reason> running, List<Reason> frozen) {
+    /**
+     * Returns the warnings from before the freeze, and those of other kinds that only the frozen job has. Only the
+     * frozen job shows which connections are reset.
+     */
+    private static List<Reason> warningsOf(List<Reason> expected, List<Reason> frozen) {
+        List<Reason> running = expected.stream()
+                .filter(reason -> !Obstacle.RESET.causes(reason))
+                .toList();
         Set<String> codes = running.stream().map(Reason::code).collect(Collectors.toSet());
         return Stream.concat(running.stream(), frozen.stream().filter(reason -> !codes.contains(reason.code())))
                 .filter(reason -> reason.severity() == Reason.Severity.WARNING && !JobPreflight.isBusy(reason))

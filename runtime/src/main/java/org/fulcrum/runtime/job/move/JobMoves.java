@@ -15,6 +15,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.ResetRules;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 
 /**
@@ -30,12 +31,30 @@ public interface JobMoves extends JobTransport {
      * @param timing the wanted pause and the deadline
      * @param cause why the job moves
      * @param forbidden the kinds of warnings that prevent the move
+     * @param resetsConnections whether a person has allowed the reset of all outside connections
      */
     record Options(
-            boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause, Set<Obstacle> forbidden) {
+            boolean nohup,
+            boolean allowsCpuMismatch,
+            MoveTiming timing,
+            MoveCause cause,
+            Set<Obstacle> forbidden,
+            boolean resetsConnections) {
         /** Creates options that forbid no kind of warning. */
         public Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {
-            this(nohup, allowsCpuMismatch, timing, cause, Set.of());
+            this(nohup, allowsCpuMismatch, timing, cause, Set.of(), false);
+        }
+
+        /** Returns these options with the value of {@code --reset-connections}. */
+        public Options withResets(boolean isAllowed) {
+            return new Options(nohup, allowsCpuMismatch, timing, cause, forbidden, isAllowed);
+        }
+
+        ResetRules.Occasion resetOccasion() {
+            if (cause == MoveCause.PRIORITY || cause == MoveCause.OVERDUE) {
+                return ResetRules.Occasion.EVICTION;
+            }
+            return resetsConnections ? ResetRules.Occasion.ORDERED : ResetRules.Occasion.MOVE;
         }
 
         /** Returns whether a node has chosen the move by itself, only to make the job faster. Nobody waits for it. */

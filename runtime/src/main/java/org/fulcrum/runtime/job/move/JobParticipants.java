@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.move;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNET;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUTS;
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.PartRoute;
+import org.fulcrum.runtime.job.container.ApptainerProcesses;
 import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -27,7 +29,9 @@ record JobParticipants(List<JobParticipant> all) {
                 batchSystem.participant(),
                 new MailboxSteps(context.mailboxesOf(move), move.peer()),
                 new NetworkSteps(context, move, batchSystem),
-                new JobProtection(context, move)));
+                new ContainerSteps(),
+                new JobProtection(context, move),
+                new ConnectionResets(context, move)));
     }
 
     void run(Phase phase) throws IOException {
@@ -56,6 +60,14 @@ record JobParticipants(List<JobParticipant> all) {
         @Override
         public void beforeDrop(List<ProcessId> processes) {
             mailboxes.forward(processes, peer);
+        }
+    }
+
+    /** The FUSE servers are no part of a frozen copy, and would outlive it at the job's first home. */
+    private record ContainerSteps() implements JobParticipant {
+        @Override
+        public void beforeDrop(List<ProcessId> processes) {
+            ApptainerProcesses.serversOf(processes).forEach(server -> server.signal(SIGKILL));
         }
     }
 

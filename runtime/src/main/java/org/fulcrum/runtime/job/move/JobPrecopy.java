@@ -2,20 +2,18 @@ package org.fulcrum.runtime.job.move;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.copy.FrozenMember;
+import org.fulcrum.runtime.job.container.ApptainerProcesses;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.JobInventory;
 import org.fulcrum.runtime.job.family.EarlyFamily;
@@ -53,8 +51,7 @@ final class JobPrecopy implements AutoCloseable {
     /** Copies the memory of the job's large processes, and its large files, while the job runs. */
     void run(JobPreflight preflight, Handover handover, MoveProgress progress) throws IOException {
         Job job = handover.record().job();
-        Map<Integer, RunningProcess> processes =
-                largeProcesses(context, preflight, handover, progress.timing(), _ -> true);
+        Map<Integer, RunningProcess> processes = largeProcesses(context, preflight, handover, progress.timing());
         if (processes.isEmpty() && !Precopy.isWorthRounds(preflight.largeFileBytes(), progress.timing())) {
             return;
         }
@@ -90,11 +87,12 @@ final class JobPrecopy implements AutoCloseable {
 
     /** Returns the processes whose memory is worth rounds, by their pids in the job, parents first. */
     static Map<Integer, RunningProcess> largeProcesses(
-            JobContext context, JobPreflight preflight, Handover handover, MoveTiming timing, IntPredicate isWanted) {
+            JobContext context, JobPreflight preflight, Handover handover, MoveTiming timing) {
         Job job = handover.record().job();
         List<Integer> large = Precopy.candidates(
                 context.home().members(job).stream()
-                        .filter(pid -> isWanted.test(pid) && !preflight.heirs().contains(pid))
+                        .filter(pid -> !ApptainerProcesses.isHelper(pid)
+                                && !preflight.heirs().contains(pid))
                         .toList(),
                 timing);
         UnaryOperator<RunningProcess> guarded = JobProtection.stopsOf(context, job);
@@ -120,24 +118,10 @@ final class JobPrecopy implements AutoCloseable {
         }
     }
 
-    /** The new home can create the namespaces of a container only from its frozen state. */
-    static boolean isInContainer(int pid) {
-        try {
-            return !Files.isSameFile(Path.of("/proc/" + pid + "/ns/user"), Path.of("/proc/self/ns/user"));
-        } catch (IOException ended) {
-            return true;
-        }
-    }
-
     /** Returns the processes that the new home has already, if the frozen job can use them and their memory. */
-    Optional<EarlyFamily> usableFor(JobInventory inventory, List<FrozenMember> members) {
+    Optional<EarlyFamily> usableFor(JobInventory inventory) {
         return early.filter(family -> plan(inventory).filter(family::fits).isPresent())
-                .filter(family -> {
-                    Set<Integer> pids = family.pids();
-                    return members.stream()
-                            .noneMatch(member ->
-                                    pids.contains(inventory.pidInJob(member.pid())) && isInContainer(member.pid()));
-                });
+                .filter(family -> Collections.disjoint(family.pids(), inventory.pidsInContainers()));
     }
 
     /** Returns the search for the pages of a frozen process, by its pid in the job. */

@@ -15,7 +15,9 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.precopy.MemoryUse;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.container.ApptainerProcesses;
 import org.fulcrum.runtime.job.copy.FrozenJob;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.FileTarget;
@@ -28,10 +30,12 @@ import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.agent.WatchedThread;
 import org.fulcrum.runtime.move.process.ManagedProcess;
+import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.rules.MoveEstimate;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
+import org.fulcrum.runtime.move.steps.MoveProgress;
 import org.fulcrum.runtime.precopy.WriteSampler;
 
 /**
@@ -61,6 +65,7 @@ public final class JobPreflight implements AutoCloseable {
     private final BatchSystem batchSystem;
     private final JobExaminer examiner;
     private final WatchedThread thread;
+    private final QuietMoment quietMoment = new QuietMoment();
     private long largeFileBytes;
     private MemoryNeed sharing = new MemoryNeed(Set.of(), 0, 0);
 
@@ -82,6 +87,7 @@ public final class JobPreflight implements AutoCloseable {
                 job,
                 batchSystem,
                 options.nohup(),
+                options.resetOccasion(),
                 target.isPresent() ? target.get() : FileTarget.unknown(scratch));
         thread = new WatchedThread(
                 "examine " + job.id(),
@@ -93,6 +99,7 @@ public final class JobPreflight implements AutoCloseable {
                 context.programs(),
                 context.moves().hashes(),
                 context.home().scratchDirectories(),
+                context.home().resetPeers(),
                 () -> context.neighbours().of(job),
                 () -> context.pumps().snapshot(job.id()),
                 Optional.of(context.moves().mailboxes()),
@@ -185,7 +192,9 @@ public final class JobPreflight implements AutoCloseable {
             try (Examination result =
                     examiner.examineRepeatedly(() -> context.home().members(job), waitsForHashes)) {
                 result.reasons().stream().map(JobPreflight::beforeFreeze).forEach(reasons::add);
+                reasons.addAll(target.isPresent() ? target.get().check(result) : List.of());
                 reasons.addAll(offerWithFiles(members, bytes, result));
+                quietMoment.follow(result.inventory());
                 bytes += result.fileBytes(false);
                 entries = result.scratch().size();
                 largeFileBytes = SharedCopies.largeFiles(result).stream()
@@ -262,7 +271,7 @@ public final class JobPreflight implements AutoCloseable {
         }
         CpuFeatures all = context.settings().cpu();
         CpuFeatures withheld = members.stream()
-                .filter(pid -> ProcessId.of(pid).isAlive())
+                .filter(pid -> ProcessId.of(pid).isAlive() && !ApptainerProcesses.isHelper(pid))
                 .map(pid -> context.managed(pid)
                         .filter(process -> process.away() != null)
                         .map(ManagedProcess::withheld)
@@ -280,7 +289,14 @@ public final class JobPreflight implements AutoCloseable {
 
     /** The caller must pass the result to {@link #release}. */
     Examination examineFrozen(Set<Integer> members) throws IOException {
-        return thread.call(LIMITS, () -> examiner.examine(members, false, true), Examination::close);
+        Examination found = thread.call(LIMITS, () -> examiner.examine(members, false, true), Examination::close);
+        quietMoment.follow(found.inventory());
+        return found;
+    }
+
+    /** Waits until the states of the latest examination allow a freeze. */
+    void awaitMoment(MoveProgress progress) throws JobRefused, MoveFailed {
+        quietMoment.await(progress);
     }
 
     /** Returns the scratch entries of a result that the job has named. */

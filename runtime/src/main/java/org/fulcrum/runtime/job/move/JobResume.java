@@ -184,6 +184,11 @@ public final class JobResume {
                 new NewCopy(context, records, root, handover, participants)
                         .build(reader, pages, pages::closeCopies, () -> beginCommit(progress));
             }
+            handover.copy().resets().stream()
+                    .map(ConnectionResets::describe)
+                    .distinct()
+                    .map(Obstacle.RESET::warning)
+                    .forEach(warnings::add);
             context.guards().noteCheckpoint(handover.record().moveId(), label.storedMillis(), label.fileBytes());
         }
     }

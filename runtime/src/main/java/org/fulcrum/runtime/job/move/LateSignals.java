@@ -64,6 +64,15 @@ public record LateSignals(JobContext context) {
                         .toList()));
     }
 
+    /** Returns the mask of the signals that move with one process. */
+    static long movedWith(int pid, List<FrozenMember> frozen) {
+        return frozen.stream()
+                .filter(member -> member.pid() == pid)
+                .flatMap(member -> member.movedSignals().stream())
+                .mapToLong(info -> Signals.bit(SignalInfo.signal(info)))
+                .reduce(0, (a, b) -> a | b);
+    }
+
     /** Returns whether somebody has signalled a process that is still traced, since its capture. */
     static boolean haveArrived(List<FrozenMember> frozen) {
         return frozen.stream()

@@ -13,7 +13,6 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.copy.FrozenJob;
-import org.fulcrum.runtime.job.copy.FrozenMember;
 import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.Sharing;
@@ -40,6 +39,7 @@ public final class NodeDestination implements JobDestination {
     private final JobPrecopy precopy;
     private @Nullable FrameStream pages;
     private boolean isStaged;
+    private List<String> format = List.of();
 
     /** Connects to the node. The node compares the releases too, because it may have restarted since its last news. */
     public NodeDestination(JobContext context, Job job, String node) throws IOException {
@@ -86,14 +86,28 @@ public final class NodeDestination implements JobDestination {
     public List<Reason> offer(Job job, JobUser user, Reservation.Cpu cpu, long bytes) throws IOException {
         JobMessage.Answer answer =
                 link.ask(new JobMessage.Offer(context.self(), job, user, cpu, bytes), JobMessage.Answer.class);
-        Optional<String> missing =
-                answer.format().isEmpty() ? Optional.empty() : ImageFormat.CURRENT.missingIn(answer.format());
-        return Stream.concat(
-                        answer.reasons().stream(),
-                        missing.stream()
-                                .map(part -> Finding.OTHER_RELEASE.blocker(node + " cannot read " + part
-                                        + " in the images of " + context.self() + "; upgrade " + node)))
+        if (answer.format().isEmpty()) {
+            return answer.reasons();
+        }
+        format = answer.format();
+        return Stream.concat(answer.reasons().stream(), formatBlocker(false).stream())
                 .toList();
+    }
+
+    private Optional<Reason> formatBlocker(boolean needsAdditions) {
+        return ImageFormat.CURRENT
+                .missingIn(format, needsAdditions)
+                .map(part -> Finding.OTHER_RELEASE.blocker(
+                        node + " cannot read " + part + " in the images of " + context.self() + "; upgrade " + node));
+    }
+
+    @Override
+    public List<Reason> check(Examination running) throws IOException {
+        Optional<Reason> unreadable = running.needsImageAdditions() ? formatBlocker(true) : Optional.empty();
+        return unreadable.isPresent() || running.inventory().starters().isEmpty()
+                ? unreadable.stream().toList()
+                : link.ask(new JobMessage.CheckImages(running.imageServers()), JobMessage.Answer.class)
+                        .reasons();
     }
 
     @Override
@@ -113,8 +127,8 @@ public final class NodeDestination implements JobDestination {
     }
 
     @Override
-    public HeadStart headStart(Examination frozen, List<FrozenMember> members) {
-        Optional<EarlyFamily> early = precopy.usableFor(frozen.inventory(), members);
+    public HeadStart headStart(Examination frozen) {
+        Optional<EarlyFamily> early = precopy.usableFor(frozen.inventory());
         isStaged = early.isPresent();
         return new HeadStart(
                 early.map(EarlyFamily::stagedPids).orElse(Set.of()),

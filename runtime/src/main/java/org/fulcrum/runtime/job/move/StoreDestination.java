@@ -16,7 +16,6 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.copy.FrozenJob;
-import org.fulcrum.runtime.job.copy.FrozenMember;
 import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.holding.Relay;
@@ -51,7 +50,7 @@ public final class StoreDestination extends ImageDestination {
     }
 
     @Override
-    public HeadStart headStart(Examination frozen, List<FrozenMember> members) {
+    public HeadStart headStart(Examination frozen) {
         return HeadStart.NONE;
     }
 

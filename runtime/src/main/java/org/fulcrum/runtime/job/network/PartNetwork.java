@@ -35,6 +35,7 @@ import org.fulcrum.runtime.job.TcpSockets;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.network.Devices;
 import org.fulcrum.runtime.linux.network.ListenQueue;
 import org.fulcrum.runtime.linux.network.NetworkNamespace;
@@ -142,6 +143,11 @@ public final class PartNetwork implements PartLink {
     /** Returns whether the part reaches machines outside its job. */
     public boolean hasExit() {
         return record.exit().isAlive();
+    }
+
+    /** Returns the process that carries the connections to these machines. */
+    public Optional<Integer> exitPid() {
+        return Optional.of(record.exit()).filter(ProcessId::isAlive).map(ProcessId::pid);
     }
 
     boolean owns(int pid) {

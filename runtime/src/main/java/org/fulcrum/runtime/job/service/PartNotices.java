@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
-import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.ErrorOutput;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.job.move.Handovers;
@@ -13,11 +13,7 @@ import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.job.network.UnreachableServers;
-import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.ProcessId;
-import org.fulcrum.runtime.linux.agent.UserAgent;
-import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.work.SystemWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PartNotices {
     private static final Logger LOG = LoggerFactory.getLogger(PartNotices.class);
-    private static final int STANDARD_ERROR = 2;
 
     private final JobContext context;
     private final Handovers handovers;
@@ -93,16 +88,14 @@ final class PartNotices {
                 + ", but clients outside its job network cannot connect; if they must, "
                 + context.home().batchSystemOf(job).withoutNetwork()
                 + "\n";
-        try (DescriptorPool pool = new DescriptorPool();
-                UserAgent agent =
-                        new UserAgent(Agent.start(context.programs()), MemberChecks.userOf(job.firstPid()), 0)) {
-            int process = pool.add(new ProcessId(job.firstPid(), job.firstStartTicks()).open());
-            int errors = pool.add(Descriptors.copyFromProcess(process, STANDARD_ERROR));
+        try (ErrorOutput errors = new ErrorOutput(
+                context.agentOf(MemberChecks.userOf(job.firstPid()), 0),
+                new ProcessId(job.firstPid(), job.firstStartTicks()))) {
             if (handovers.ofJob(job.id()).isPresent()) {
                 throw new IOException("the job is migrating"); // the output of a stored job must not change
             }
-            if (done.add(network) && errors >= 0) {
-                agent.call(Nr.WRITE, agent.give(errors), line, line.length());
+            if (done.add(network)) {
+                errors.write(line);
             }
         }
         return Optional.of(new JobMessage.Done());

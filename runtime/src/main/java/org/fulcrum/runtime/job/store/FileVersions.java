@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.store;
 
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
@@ -18,6 +19,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.container.ImageFingerprint;
 import org.fulcrum.runtime.job.examination.SqliteFiles;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -41,6 +43,7 @@ public record FileVersions(
      * @param isOfPeers whether the other parts of the job may write the file while this part is stored
      * @param hasCopy whether the image has the content, so that the job does not need the path
      * @param isDatabase whether it is a database of SQLite with a rollback journal
+     * @param fingerprint for the image of a container, its {@link ImageFingerprint}; else empty
      */
     public record Version(
             @Numbered(1) String path,
@@ -51,7 +54,8 @@ public record FileVersions(
             @Numbered(value = 6, optional = true) long bornNanos,
             @Numbered(value = 7, optional = true) boolean hasCopy,
             @Numbered(value = 8, optional = true) boolean isDatabase,
-            @Numbered(value = 9, optional = true) boolean isLocked) {}
+            @Numbered(value = 9, optional = true) boolean isLocked,
+            @Numbered(value = 10, optional = true) String fingerprint) {}
 
     /** A working directory, or an open directory. */
     public record Directory(
@@ -60,10 +64,13 @@ public record FileVersions(
             @Numbered(3) long bornNanos) {}
 
     /** The job's use of a path. {@link Version} describes the fields. */
-    public record Use(String path, boolean isOfPeers, boolean isLocked, boolean hasCopy) {}
+    public record Use(String path, boolean isOfPeers, boolean isLocked, boolean hasCopy, boolean isImage) {}
 
     /** The changes of a file, with the text for them. Those with a remedy keep the job stored. */
     private enum Change {
+        OTHER_IMAGE(
+                "the job uses images of Apptainer that have changed or are missing: ",
+                "put the old ones back with their times, as `mv` and `cp -p` do"),
         MISSING("the job has files open that this node does not find: ", "create them again, and resume with --force"),
         OTHER_DIRECTORY(
                 "the job uses directories that were replaced while it was stored: ",
@@ -104,12 +111,19 @@ public record FileVersions(
                         file.bornNanos(),
                         use.hasCopy,
                         isDatabase,
-                        use.isLocked));
+                        use.isLocked,
+                        use.isImage ? fingerprintOf(agent, use.path) : ""));
             } else if (file != null && file.type() == S_IFDIR && hasCommonInodes(agent, use.path)) {
                 directories.add(new Directory(use.path, file.inode(), file.bornNanos()));
             }
         }
         return new FileVersions(files, directories);
+    }
+
+    private static String fingerprintOf(UserAgent agent, String path) {
+        try (DescriptorPool pool = new DescriptorPool()) {
+            return ImageFingerprint.of(pool.add(agent.tryOpen(path, O_NONBLOCK)));
+        }
     }
 
     /** On FUSE, each node may invent its own inode numbers. */
@@ -129,6 +143,11 @@ public record FileVersions(
         BiConsumer<Change, String> note = (change, path) ->
                 paths.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
         for (Version file : files) {
+            if (!file.fingerprint.isEmpty()
+                    && !file.hasCopy
+                    && !file.fingerprint.equals(fingerprintOf(agent, file.path))) {
+                note.accept(Change.OTHER_IMAGE, file.path);
+            }
             changeOf(file, FileStatus.lookUp(agent, file.path).filter(now -> now.type() == S_IFREG))
                     .ifPresent(change -> note.accept(change, file.path));
         }
@@ -142,7 +161,7 @@ public record FileVersions(
         for (Map.Entry<Change, Set<String>> found : paths.entrySet()) {
             Change change = found.getKey();
             String text = change.text + PlainText.ofBytes(JobFindings.some(List.copyOf(found.getValue())));
-            if (change == Change.MISSING || !accepts && !change.remedy.isEmpty()) {
+            if (change == Change.OTHER_IMAGE || change == Change.MISSING || !accepts && !change.remedy.isEmpty()) {
                 throw new JobRefused(Obstacle.CHANGED_FILE, text + "; " + change.remedy);
             }
             warnings.add(Obstacle.CHANGED_FILE.warning(text));

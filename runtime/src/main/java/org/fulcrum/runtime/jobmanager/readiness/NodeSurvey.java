@@ -240,6 +240,7 @@ public final class NodeSurvey {
                     programs,
                     hashes,
                     settings.scratchDirectories(),
+                    settings.resetPeers(),
                     () -> neighboursOf(step),
                     () -> JobRelays.NONE,
                     Optional.empty(),

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.jobmanager.readiness;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.input.PeerList;
 import org.fulcrum.runtime.member.config.NodeConfig;
 import org.fulcrum.runtime.member.config.SlurmRules;
 
@@ -15,6 +16,7 @@ import org.fulcrum.runtime.member.config.SlurmRules;
 public record SurveySettings(
         String node,
         List<String> scratchDirectories,
+        PeerList resetPeers,
         List<Path> sharedDirectories,
         SlurmRules slurm,
         boolean canStore,
@@ -26,6 +28,7 @@ public record SurveySettings(
         return new SurveySettings(
                 config.name(),
                 config.jobRules().scratchDirectories(),
+                config.jobRules().resetPeers(),
                 Stream.concat(config.checkpointDirectory().stream(), sharedDirectories.stream())
                         .toList(),
                 config.slurm(),

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux.agent;
 
+import static org.fulcrum.runtime.abi.FileControl.F_DUPFD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_DUMPABLE;
 import static org.fulcrum.runtime.abi.ProcessFlags.P_PIDFD;
@@ -47,6 +48,7 @@ public final class Agent implements SystemCalls, AutoCloseable {
     private static final int ORDER_EXECUTE = -6;
     private static final int ORDER_FILTER = -7;
     private static final int ORDER_GUARD = -8;
+    private static final int ORDER_STARTER = -9;
 
     /** Min timeout for one call. A file server may not answer, and the job may be frozen meanwhile. */
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(60);
@@ -203,6 +205,14 @@ public final class Agent implements SystemCalls, AutoCloseable {
         return header.getInt(Descriptors.MESSAGE_DESCRIPTOR);
     }
 
+    /** Like {@link #give}, with the lowest free number from {@code min} on. */
+    public int giveBeyond(int fd, int min) {
+        int given = give(fd);
+        int copy = require("giving a descriptor to an agent", Nr.FCNTL, given, F_DUPFD, min);
+        call(Nr.CLOSE, given);
+        return copy;
+    }
+
     /** Moves a descriptor of the agent into the runtime. Returns its number there. */
     public int take(int fd) {
         int copy = Descriptors.copyFromProcess(pidfd, fd);
@@ -265,6 +275,15 @@ public final class Agent implements SystemCalls, AutoCloseable {
     /** Lets the agent become a program without standard streams. The first word is the program's path. */
     public void execute(List<String> words) {
         require("starting " + words.getFirst(), ORDER_EXECUTE, String.join("\0", words), words.size());
+        close();
+    }
+
+    /** Lets the agent replace a starter of Apptainer. native-btl/keeper/starter.h explains the arguments. */
+    public void replaceStarter(int program, int server, List<Integer> descriptors) {
+        int[] given = descriptors.stream()
+                .mapToInt(fd -> fd < 0 ? fd : giveBeyond(fd, descriptors.size()))
+                .toArray();
+        require("replacing the starter of Apptainer", ORDER_STARTER, program, server, ints(given), given.length);
         close();
     }
 

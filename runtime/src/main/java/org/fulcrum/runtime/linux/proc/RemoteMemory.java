@@ -6,6 +6,7 @@ import java.lang.ref.Reference;
 import java.util.concurrent.locks.Lock;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.HostUser;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
@@ -22,6 +23,9 @@ public final class RemoteMemory {
     private static final int MAX_PARTS = 1024;
 
     private static final int PART_BYTES = 16;
+
+    /** The number of ids in the uid_map of the initial user namespace. */
+    private static final String ALL_USERS = "4294967295";
 
     private final NativeMemory vectors = new NativeMemory(32);
     private NativeMemory buffer = new NativeMemory(INITIAL_BUFFER_BYTES);
@@ -102,7 +106,25 @@ public final class RemoteMemory {
         }
     }
 
+    /**
+     * A FUSE mount in a user namespace, such as the image of a container, loads pages only for the user of that
+     * namespace.
+     */
     private long copy(int nr, int pid, long address, long local, long length) {
+        long result = copyAll(nr, pid, address, local, length);
+        if (result == -Errno.EFAULT && !ProcFs.text(pid, "uid_map").orElse("").contains(ALL_USERS)) {
+            HostUser owner = new HostUser(
+                    ProcFs.realId(pid, "Uid").orElse(0),
+                    ProcFs.realId(pid, "Gid").orElse(0));
+            RemoteMemory loader = new RemoteMemory(); // the buffer of this object may be in use
+            long unusedLoaded =
+                    owner.withFileRights(() -> loader.canReadEachPage(pid, address, length) ? 0 : -Errno.EFAULT);
+            return copyAll(nr, pid, address, local, length);
+        }
+        return result;
+    }
+
+    private long copyAll(int nr, int pid, long address, long local, long length) {
         long done = 0;
         while (done < length) {
             vectors.putLong(0, local + done);

@@ -87,7 +87,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                         node,
                         r.move().pid(),
                         "job " + r.move().job() + " to " + r.move().to()
-                                + flag(r.move().nohup(), "nohup"));
+                                + flag(r.move().nohup(), "nohup")
+                                + flag(r.move().resetsConnections(), "reset-connections"));
             case JobRequest.Kill r -> on(Action.KILL, node, r.pid(), "job " + r.job() + " with signal " + r.signal());
             case JobRequest.Resolve r ->
                 on(Action.RESOLVE, node, (r.resumes() ? "resume" : "discard") + " job " + r.job());
@@ -95,13 +96,18 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                 on(
                         Action.DRAIN,
                         node,
-                        ("--jobs" + flag(options.nohup(), "nohup") + flag(options.hibernates(), "hibernate") + " "
-                                        + reason)
+                        ("--jobs" + flag(options.nohup(), "nohup")
+                                        + flag(options.resetsConnections(), "reset-connections")
+                                        + flag(options.hibernates(), "hibernate") + " " + reason)
                                 .strip());
             case JobRequest.DrainPlan _, JobRequest.DrainState _, JobRequest.Unmanaged _ ->
                 on(Action.DRAIN_PLAN, node, "--jobs");
             case JobRequest.Hibernate r ->
-                on(Action.HIBERNATE, node, r.pid(), "job " + r.job() + flag(r.nohup(), "nohup"));
+                on(
+                        Action.HIBERNATE,
+                        node,
+                        r.pid(),
+                        "job " + r.job() + flag(r.nohup(), "nohup") + flag(r.resetsConnections(), "reset-connections"));
             case JobRequest.Checkpoint r -> on(Action.HIBERNATE, node, r.pid(), "checkpoint of job " + r.job());
             case JobRequest.Resume r ->
                 on(Action.RESUME, node, "job " + r.job() + " on " + r.to() + flag(r.acceptsChangedFiles(), "force"));

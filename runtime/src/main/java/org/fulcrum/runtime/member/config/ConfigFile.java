@@ -29,6 +29,7 @@ import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.input.Durations;
 import org.fulcrum.runtime.input.InvalidLineException;
+import org.fulcrum.runtime.input.PeerList;
 import org.fulcrum.runtime.input.Sizes;
 import org.fulcrum.runtime.input.file.ConfigKeys;
 import org.fulcrum.runtime.input.file.InvalidFileException;
@@ -248,7 +249,17 @@ public final class ConfigFile {
         return new JobRules(
                 home.equals("best"),
                 JobRules.Acceptance.valueOf(accept.toUpperCase(Locale.ROOT)),
-                scratchDirectories());
+                scratchDirectories(),
+                resetPeers());
+    }
+
+    private PeerList resetPeers() throws InvalidFileException {
+        String text = value("network.reset", "");
+        try {
+            return PeerList.parse(text);
+        } catch (IllegalArgumentException invalid) {
+            throw entries.wrong("network.reset", text, PeerList.FORM);
+        }
     }
 
     private List<String> scratchDirectories() throws InvalidFileException {

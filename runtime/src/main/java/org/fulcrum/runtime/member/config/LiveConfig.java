@@ -26,6 +26,7 @@ public final class LiveConfig {
             "run.home",
             "run.accept",
             "run.scratch",
+            "network.reset",
             "fence.command",
             "fence.nodes",
             "fence.timeout",

@@ -39,6 +39,7 @@ record JobDrainVerbs(SiteJobAccess site, RequestFields fields) {
                 fields.flag("nohup"),
                 fields.flag("hibernate"),
                 fields.flag("onlyCloses"),
-                fields.numberOrZero("keepSeconds"));
+                fields.numberOrZero("keepSeconds"),
+                fields.flag("resetConnections"));
     }
 }

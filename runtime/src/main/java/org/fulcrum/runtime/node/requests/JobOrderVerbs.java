@@ -33,7 +33,8 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
                 name.isWholeJob(),
                 fields.textOrEmpty("to"),
                 fields.flag("nohup"),
-                fields.flag("allowCpuMismatch"));
+                fields.flag("allowCpuMismatch"),
+                fields.flag("resetConnections"));
         return LocalReplies.ok("verdict", SnapshotJson.verdict(LocalReplies.awaitEnd(send(order))));
     }
 
@@ -53,7 +54,8 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
                         fields.text("to"),
                         fields.flag("nohup"),
                         fields.flag("allowCpuMismatch"),
-                        MoveReply.pauseMillis(fields))));
+                        MoveReply.pauseMillis(fields),
+                        fields.flag("resetConnections"))));
     }
 
     /**
@@ -63,7 +65,10 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
     JsonObject hibernate() throws OperatorException, IOException {
         FoundJob job = FoundJob.withParts(site.knownJob(Job.wholeId(name.id())), site);
         if (!job.partsToStore().isEmpty()) {
-            return await(job.first(), send(new JobOrder.Hibernate(keyOf(job.first()), true, fields.flag("nohup"))));
+            return await(
+                    job.first(),
+                    send(new JobOrder.Hibernate(
+                            keyOf(job.first()), true, fields.flag("nohup"), fields.flag("resetConnections"))));
         }
         JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(job.first().id()));
         answer.addProperty("accepted", true);

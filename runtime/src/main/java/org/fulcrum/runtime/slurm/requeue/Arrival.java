@@ -194,7 +194,7 @@ final class Arrival implements JobSteps {
 
     private StepResult storeWholeJob() throws OperatorException {
         MoveResult unusedResult = context.peers()
-                .askLeader(new JobRequest.HandOver(Job.wholeId(jobId), Job.STORAGE, "", MoveCause.ORDER, 0));
+                .askLeader(new JobRequest.HandOver(Job.wholeId(jobId), Job.STORAGE, "", MoveCause.ORDER, 0, false));
         return pause();
     }
 

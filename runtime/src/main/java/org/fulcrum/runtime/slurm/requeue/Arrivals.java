@@ -86,7 +86,8 @@ record Arrivals(SlurmContext context) {
                         .move(
                                 part,
                                 Job.STORAGE,
-                                new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause()),
+                                new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause())
+                                        .withResets(request.resetsConnections()),
                                 warnings::add));
             }
         }

@@ -73,7 +73,9 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
                     .askAll(
                             state.context().peers().nodesOf(slurmJob),
                             new JobRequest.StoreParts(
-                                    state.job().slurmId(), state.options().cause())));
+                                    state.job().slurmId(),
+                                    state.options().cause(),
+                                    state.options().resetsConnections())));
             // A node also reports success if its part has just died.
             if (state.result().succeeded() && !state.context().images().hasAllFurtherParts(state.job())) {
                 throw new IOException("a part of the job is neither running nor stored");

@@ -220,7 +220,8 @@ public final class Requeues implements JobTransport {
                         .drainOrder()
                         .get()
                         .map(JobDrainOrder::keepSeconds)
-                        .orElse(0));
+                        .orElse(0),
+                options.resetsConnections());
         MoveResult result = job.position() != 0
                 ? context.peers().askLeader(request)
                 : handOver(check, context.self(), request, options, warnings, () -> rooms.remove(job));
@@ -280,7 +281,8 @@ public final class Requeues implements JobTransport {
         } catch (OperatorException | IOException obstacle) {
             return new MoveResult.Refused(List.of(blocker(obstacle)));
         }
-        JobMoves.Options options = new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause());
+        JobMoves.Options options = new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause())
+                .withResets(request.resetsConnections());
         Set<Reason> warnings = new CopyOnWriteArraySet<>();
         Verdict verdict = examine(check, Optional.of(Job.STORAGE), options);
         return !verdict.possible()
@@ -391,7 +393,15 @@ public final class Requeues implements JobTransport {
             try {
                 requireAnotherTry(job);
                 RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
-                if (examine(check, Optional.empty(), AFTER_RESTART).possible()) {
+                if (examine(
+                                check,
+                                Optional.empty(),
+                                AFTER_RESTART.withResets(context.ports()
+                                        .drainOrder()
+                                        .get()
+                                        .filter(JobDrainOrder::resetsConnections)
+                                        .isPresent()))
+                        .possible()) {
                     rooms.add(job, check.slurmJob());
                 }
             } catch (OperatorException obstacle) {

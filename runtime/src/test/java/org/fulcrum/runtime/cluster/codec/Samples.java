@@ -118,7 +118,7 @@ public final class Samples {
         all.put(
                 "JobControlQuestion",
                 new ControlMessage.JobControlQuestion(
-                        54, new JobRequest.Migrate(new JobRequest.Move("j-a", 7, "n2", true, false), 9)));
+                        54, new JobRequest.Migrate(new JobRequest.Move("j-a", 7, "n2", true, false, false), 9)));
         all.put("JobControlAnswer", new ControlMessage.JobControlAnswer(55, "[]"));
         all.put("KeysQuestion", new ControlMessage.KeysQuestion(40));
         all.put("KeysAnswer", new ControlMessage.KeysAnswer(41, "00ff"));

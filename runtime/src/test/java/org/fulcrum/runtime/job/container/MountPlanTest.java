@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,7 +29,7 @@ class MountPlanTest {
         15 14 0:7 /sys /proc/sys ro - proc proc rw
         16 11 0:5 /export/my\\040work /mnt rw,nosuid - nfs4 server:/export rw
         17 11 0:8 / /tmp rw - tmpfs tmpfs rw,size=4k,uid=5
-        """, JOB);
+        """, JOB, Optional.empty());
         assertEquals(
                 List.of(
                         new Container.Mount(Container.Kind.BIND, "", "", MS_RDONLY, MS_RDONLY),
@@ -50,9 +51,33 @@ class MountPlanTest {
                 "8:1 /home/covered /mnt rw - ext4 /dev/a rw"
             })
     void mountThatTheJobCannotReachIsRefused(String line) {
-        assertTrue(String.valueOf(
-                        assertThrows(IllegalArgumentException.class, () -> new MountPlan(ROOT + "12 11 " + line, JOB))
-                                .getMessage())
+        assertTrue(String.valueOf(assertThrows(
+                                IllegalArgumentException.class,
+                                () -> new MountPlan(ROOT + "12 11 " + line, JOB, Optional.empty()))
+                        .getMessage())
                 .endsWith("at /mnt/"));
+    }
+
+    @Test
+    void apptainerGetsItsRootAndItsGeneratedFilesFromTheSession() {
+        String mounts = """
+            11 10 0:47 / / rw - overlay overlay ro,lowerdir=/s/overlay-lowerdir:/s/rootfs,redirect_dir=nofollow
+            12 11 0:45 /etc/passwd /etc/passwd rw - tmpfs tmpfs rw,size=4k,uid=5
+            13 11 0:45 / /s rw - tmpfs tmpfs rw,size=4k,uid=5
+            14 13 0:46 / /s/rootfs ro - fuse.squashfuse_ll image ro
+            """;
+        MountPlan plan = new MountPlan(mounts, JOB, Optional.of("0:45"));
+
+        assertEquals(
+                List.of(
+                        new Container.Mount(Container.Kind.SESSION, "", "/final", 0, 0),
+                        new Container.Mount(Container.Kind.SESSION, "/etc/passwd", "/etc/passwd", 0, 0)),
+                plan.mounts());
+        assertEquals("size=4k", plan.sessionOptions());
+        for (String layer : List.of("/s/rootfs,upperdir=/u,", "/s/rootfs:/s/further,")) {
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> new MountPlan(mounts.replace("/s/rootfs,", layer), JOB, Optional.of("0:45")));
+        }
     }
 }

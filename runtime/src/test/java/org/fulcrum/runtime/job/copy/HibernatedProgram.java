@@ -20,8 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.input.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.ResetRules;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.FileTarget;
 import org.fulcrum.runtime.job.examination.JobExaminer;
@@ -122,7 +124,15 @@ final class HibernatedProgram implements AutoCloseable {
                 .map(pid -> new FrozenMember(pid, copy.recordOf(ProcessId.of(pid)), () -> {}))
                 .toList();
         JobExaminer.Node node = new JobExaminer.Node(
-                programs, hashes, List.of(), List::of, () -> JobRelays.NONE, Optional.empty(), Optional.empty(), true);
+                programs,
+                hashes,
+                List.of(),
+                PeerList.NONE,
+                List::of,
+                () -> JobRelays.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                true);
         BatchSystem anyLimits = new BatchSystem() {
             @Override
             public boolean keepsLimits() {
@@ -130,7 +140,8 @@ final class HibernatedProgram implements AutoCloseable {
             }
         };
         stored.create();
-        try (JobExaminer examiner = new JobExaminer(node, job, anyLimits, false, FileTarget.unknown(List.of()));
+        try (JobExaminer examiner = new JobExaminer(
+                        node, job, anyLimits, false, ResetRules.Occasion.MOVE, FileTarget.unknown(List.of()));
                 Examination found = examiner.examine(pids, false, true);
                 SealedWriter writer = stored.write(0, 0, _ -> {})) {
             assertTrue(

@@ -37,7 +37,8 @@ class ImageFormatTest {
                 new WithOptional(OLD.sizes(), "a", 0),
                 NumberedCodec.decode(WithOptional.class, NumberedCodec.encode(OLD)));
         assertEquals(
-                Optional.empty(), new ImageFormat(WithOptional.class).missingIn(new ImageFormat(Old.class).known()));
+                Optional.empty(),
+                new ImageFormat(WithOptional.class).missingIn(new ImageFormat(Old.class).known(), false));
     }
 
     @Test
@@ -46,10 +47,11 @@ class ImageFormatTest {
 
         assertEquals(
                 Optional.of("WithRequired.state"),
-                new ImageFormat(WithRequired.class).missingIn(new ImageFormat(Old.class).known()));
+                new ImageFormat(WithRequired.class).missingIn(new ImageFormat(Old.class).known(), false));
         assertThrows(IOException.class, () -> NumberedCodec.decode(Old.class, later));
         assertEquals(
-                Optional.empty(), new ImageFormat(Old.class).missingIn(new ImageFormat(WithRequired.class).known()));
+                Optional.empty(),
+                new ImageFormat(Old.class).missingIn(new ImageFormat(WithRequired.class).known(), false));
     }
 
     /** A new field or kind adds a line to the file. No line may ever get another meaning, or disappear. */
@@ -62,5 +64,15 @@ class ImageFormatTest {
                 .toList();
 
         assertEquals(Files.readAllLines(Path.of("src/test/resources/stored-job-1/numbers.txt")), lines);
+    }
+
+    @Test
+    void onlyAJobWithAnAdditionNeedsAReaderThatKnowsIt() {
+        List<String> older = ImageFormat.CURRENT.known().stream()
+                .filter(path -> !path.startsWith("/16"))
+                .toList();
+
+        assertEquals(Optional.empty(), ImageFormat.CURRENT.missingIn(older, false));
+        assertEquals(Optional.of("JobImage.starters"), ImageFormat.CURRENT.missingIn(older, true));
     }
 }

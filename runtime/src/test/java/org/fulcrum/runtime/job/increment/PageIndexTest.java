@@ -22,7 +22,8 @@ class PageIndexTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                List.of(file(2, pages(1, 3)), file(3, pages(7, 9)), file(2, pages(3, 4))));
+                List.of(file(2, pages(1, 3)), file(3, pages(7, 9)), file(2, pages(3, 4))),
+                List.of());
 
         assertEquals(pages(1, 4), index.pagesFrom(0, 2));
         assertEquals(pages(3, 4), index.pagesFrom(1, 2));

@@ -45,7 +45,8 @@ class FileVersionsTest {
             String path = base.resolve(name).toString();
             run(base, FILES);
             FileVersions stored = FileVersions.of(
-                    agent, List.of(new FileVersions.Use(path, false, name.equals("locked"), name.equals("script"))));
+                    agent,
+                    List.of(new FileVersions.Use(path, false, name.equals("locked"), name.equals("script"), false)));
             run(base, change);
 
             List<Reason> reasons;

@@ -34,7 +34,8 @@ class SealedReaderTest {
                 SealedReader reader = new SealedReader(agent, path, label.seal(), _ -> {})) {
             assertEquals(
                     new FileVersions(
-                            List.of(new FileVersions.Version("/a", 1, 2, false, 0, 0, false, false, false)), List.of()),
+                            List.of(new FileVersions.Version("/a", 1, 2, false, 0, 0, false, false, false, "")),
+                            List.of()),
                     NumberedCodec.decode(FileVersions.class, reader.readRecord(FileVersions.ENTRY)));
             assertArrayEquals(new byte[9_000], reader.readRecord(Entries.DESCRIPTION));
             assertThrows(JobRefused.class, () -> reader.readRecord(Entries.process(7)));

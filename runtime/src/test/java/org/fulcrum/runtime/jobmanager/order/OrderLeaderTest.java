@@ -42,7 +42,7 @@ import org.junit.jupiter.api.function.Executable;
 class OrderLeaderTest {
     private static final JobRow FIRST = row(0, JobRow.RUNNING, "n1", 1);
     private static final JobOrder.Signal KILL = new JobOrder.Signal(FIRST.key(), true, 9);
-    private static final JobOrder.Hibernate HIBERNATE = new JobOrder.Hibernate(FIRST.key(), true, false);
+    private static final JobOrder.Hibernate HIBERNATE = new JobOrder.Hibernate(FIRST.key(), true, false, false);
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<JobRow> further =
@@ -147,7 +147,7 @@ class OrderLeaderTest {
 
     @Test
     void verdictHasTheLongestPauseAndTheLongestTotalTime() throws OperatorException {
-        Verdict verdict = lead(new JobOrder.Explain(FIRST.key(), true, "best", false, false));
+        Verdict verdict = lead(new JobOrder.Explain(FIRST.key(), true, "best", false, false, false));
         assertEquals(300, verdict.estimatedBytes());
         assertEquals(20, verdict.estimatedPauseMillis());
         assertEquals(1000, verdict.estimatedTotalMillis());
@@ -231,7 +231,7 @@ class OrderLeaderTest {
     void missingFirstPartStopsAHibernationButNoSignal() {
         JobKey second = further.getFirst().key();
 
-        assertEquals("unreachable", codeOf(() -> lead(new JobOrder.Hibernate(second, true, false))));
+        assertEquals("unreachable", codeOf(() -> lead(new JobOrder.Hibernate(second, true, false, false))));
         assertEquals("unreachable", codeOf(() -> lead(new JobOrder.Signal(second, true, 9))));
         assertEquals(List.of("Kill n2", "Kill n3"), requests);
     }

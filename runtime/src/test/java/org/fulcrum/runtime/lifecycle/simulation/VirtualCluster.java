@@ -152,7 +152,7 @@ final class VirtualCluster implements AutoCloseable {
         if (needsLeader(copy.owner) && to.equals(Job.STORAGE)) {
             lead(
                     copy.owner,
-                    key -> new JobOrder.Hibernate(key, true, false),
+                    key -> new JobOrder.Hibernate(key, true, false, false),
                     copy.owner.running().stream()
                             .sorted(Comparator.comparing(part -> part.job.id()))
                             .map(part -> new JobKey(part.job.id(), part.machine.name, part.job.firstPid()))

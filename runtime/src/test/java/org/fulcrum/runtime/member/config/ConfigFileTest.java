@@ -21,6 +21,7 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.runtime.input.PeerList;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
 import org.fulcrum.runtime.job.store.JobStore;
@@ -115,7 +116,8 @@ class ConfigFileTest {
                         Optional.empty(),
                         new NodeConfig.StopRules(false, true),
                         Optional.of(Path.of("/var/x")),
-                        new JobRules(true, JobRules.Acceptance.NONE, JobRules.DEFAULT.scratchDirectories()),
+                        new JobRules(
+                                true, JobRules.Acceptance.NONE, JobRules.DEFAULT.scratchDirectories(), PeerList.NONE),
                         new SecuritySettings(
                                 Optional.of(new KeySource.KeyFile(Path.of("/etc/k"))),
                                 Path.of("/etc/s"),

@@ -1,0 +1,61 @@
+package org.fulcrum.runtime.job.holding;
+
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_INFO;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+import org.fulcrum.runtime.abi.Nr;
+
+/**
+ * The recent use of a TCP connection.
+ *
+ * @param sentMillis time since the job has last sent data
+ * @param receivedMillis time since data has last arrived
+ * @param repliesQuickly whether the kernel delays its acknowledgements, because the job has sent right after it has
+ *     received
+ */
+record TcpActivity(long sentMillis, long receivedMillis, boolean repliesQuickly) {
+    private static final long SILENCE_MILLIS = 2_000;
+
+    /** A client that sends a heartbeat each second is never silent for longer. */
+    private static final long SILENCE_AFTER_QUICK_ANSWER_MILLIS = 500;
+
+    private static final long UPLOAD_PAUSE_MILLIS = 60_000;
+    private static final int INFO_BYTES = 56;
+    private static final int LAST_SENT = 44;
+    private static final int LAST_RECEIVED = 52;
+    private static final int TCP_QUICKACK = 12;
+
+    static TcpActivity of(int fd) {
+        ByteBuffer info = struct(INFO_BYTES);
+        ByteBuffer quick = ints(0);
+        RUNTIME.require("TCP_INFO", Nr.GETSOCKOPT, fd, IPPROTO_TCP, TCP_INFO, info, ints(INFO_BYTES));
+        RUNTIME.require("TCP_QUICKACK", Nr.GETSOCKOPT, fd, IPPROTO_TCP, TCP_QUICKACK, quick, ints(Integer.BYTES));
+        return new TcpActivity(
+                Integer.toUnsignedLong(info.getInt(LAST_SENT)),
+                Integer.toUnsignedLong(info.getInt(LAST_RECEIVED)),
+                quick.getInt(0) == 0);
+    }
+
+    /**
+     * Returns whether the last request seems to have its whole answer. The kernel's clock cannot order a request and an
+     * answer within one tick. Then a thread that {@code waits} for input stands for an open request.
+     */
+    boolean isQuiet(BooleanSupplier waits) {
+        long answerMillis = sentMillis - receivedMillis;
+        long silenceMillis =
+                answerMillis < SILENCE_AFTER_QUICK_ANSWER_MILLIS ? SILENCE_AFTER_QUICK_ANSWER_MILLIS : SILENCE_MILLIS;
+        return answerMillis >= 0
+                && receivedMillis >= silenceMillis
+                && !(answerMillis == 0 && repliesQuickly && waits.getAsBoolean());
+    }
+
+    /** A server that has ended its output may still read. */
+    boolean mayUpload() {
+        return sentMillis < Math.min(receivedMillis, UPLOAD_PAUSE_MILLIS);
+    }
+}

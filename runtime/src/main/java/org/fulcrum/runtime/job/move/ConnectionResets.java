@@ -1,0 +1,82 @@
+package org.fulcrum.runtime.job.move;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.job.ErrorOutput;
+import org.fulcrum.runtime.job.JobParticipant;
+import org.fulcrum.runtime.job.OutsidePeer;
+import org.fulcrum.runtime.job.copy.FrozenCopy;
+import org.fulcrum.runtime.job.holding.OutsideConnection;
+import org.fulcrum.runtime.job.network.PartNetwork;
+import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.work.SystemWork;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ends the outside connections of a job that leaves, and names them in the standard error of the copy that resumes. */
+record ConnectionResets(JobContext context, MoveRecord move) implements JobParticipant {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionResets.class);
+
+    /** Follows the commit at once, so that a server has freed its licence when the job asks again. */
+    void abort(List<OutsideConnection> connections) throws IOException {
+        List<Integer> relays = context.networkOf(move.job()).flatMap(PartNetwork::exitPid).stream()
+                .toList();
+        context.copyOf(move)
+                .storeResets(connections.stream()
+                        .filter(connection -> connection.peer() instanceof OutsidePeer.Tcp)
+                        .map(connection -> new FrozenCopy.Reset(
+                                ProcessId.of(connection.holders().getFirst().pid()),
+                                connection.peer().word()))
+                        .toList());
+        connections.forEach(connection -> connection.abort(relays));
+    }
+
+    static String describe(FrozenCopy.Reset reset) {
+        return "the connection to " + PlainText.ofBytes(reset.peer())
+                + " was reset, because the job was migrated, stored or restarted";
+    }
+
+    @Override
+    public void afterKept(List<ProcessId> processes) throws IOException {
+        report();
+    }
+
+    @Override
+    public void afterArrival(List<ProcessId> processes) throws IOException {
+        report();
+    }
+
+    /** The first process of a further part has no output, but its launcher forwards that of the ranks. */
+    private void report() throws IOException {
+        context.copyOf(move).resets().stream()
+                .collect(Collectors.groupingBy(
+                        reset -> move.job().position() == 0 ? move.firstProcess() : reset.holder(),
+                        Collectors.mapping(
+                                reset -> "fulcrum: " + describe(reset) + "\n", Collectors.toCollection(TreeSet::new))))
+                .forEach((process, lines) -> {
+                    ErrorOutput errors = new ErrorOutput(context.agentOf(move.user(), 0), process);
+                    if (errors.isFull()) { // its reader may be frozen with the job
+                        SystemWork.INSTANCE.start("notice for " + move.job().id(), () -> write(errors, lines));
+                    } else {
+                        write(errors, lines);
+                    }
+                });
+    }
+
+    private void write(ErrorOutput errors, Set<String> lines) {
+        try (errors) {
+            lines.forEach(errors::write);
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    LogEvent.FILE_ERROR,
+                    "cannot name the resets in the output of job {}: {}",
+                    move.job().label(),
+                    e.getMessage());
+        }
+    }
+}

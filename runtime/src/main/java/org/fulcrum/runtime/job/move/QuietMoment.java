@@ -1,0 +1,50 @@
+package org.fulcrum.runtime.job.move;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.ResetRules;
+import org.fulcrum.runtime.job.examination.JobInventory;
+import org.fulcrum.runtime.job.holding.OutsideConnection;
+import org.fulcrum.runtime.move.process.MoveFailed;
+import org.fulcrum.runtime.move.steps.MoveProgress;
+
+/** Lets a freeze wait until the job's outside connections are quiet. All waits of one move share one timeout. */
+final class QuietMoment {
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    private List<OutsideConnection> connections = List.of();
+    private ResetRules.Occasion occasion = ResetRules.Occasion.MOVE;
+    private Duration waited = Duration.ZERO;
+
+    /** Takes the connections of the latest examination. */
+    void follow(JobInventory inventory) {
+        connections = inventory.outsideConnections();
+        occasion = inventory.scope().resets().occasion();
+    }
+
+    void await(MoveProgress progress) throws JobRefused, MoveFailed {
+        Optional<OutsideConnection> busy = firstBusy();
+        while (busy.isPresent() && waited.compareTo(occasion.timeout()) < 0) {
+            long start = System.nanoTime();
+            progress.failIfCancelled();
+            LockSupport.parkNanos(POLL.toNanos());
+            busy = firstBusy();
+            waited = waited.plusNanos(System.nanoTime() - start);
+        }
+        if (busy.isPresent() && occasion.needsQuiet()) {
+            throw new JobRefused(ObstacleKind.OUTSIDE_CONNECTION.blocker("the connection to "
+                    + PlainText.ofBytes(busy.get().peer().word()) + " was in use for "
+                    + occasion.timeout().toSeconds() + " s, and a reset could cut its data short; try again later"
+                    + (occasion == ResetRules.Occasion.MOVE ? ", or use --reset-connections" : "")));
+        }
+    }
+
+    private Optional<OutsideConnection> firstBusy() {
+        return connections.stream().filter(connection -> !connection.isQuiet()).findFirst();
+    }
+}
