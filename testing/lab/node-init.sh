@@ -16,6 +16,7 @@ private_directory /tmp mode=1777
 private_directory /dev/shm mode=1777
 private_directory /run/fulcrum mode=755,nosuid,nodev,noexec # as Debian and Ubuntu mount /run
 mount --bind "${state%/*}/hosts" /etc/hosts
+[ ! -e "${state%/*}/fuse" ] || mount --bind "${state%/*}/fuse" /dev/fuse # from Apptainer.java
 ip link set lo up
 touch "$state/ready"
 

@@ -73,6 +73,10 @@ final class Benches {
                     "the pause of a job with 1 GiB in a scratch file, in /dev/shm or in a container",
                     JobBench::files),
             new NamedBench(
+                    "containers",
+                    "the pause and the checkpoints of a job with 1 GiB in Apptainer; needs micromamba",
+                    _ -> ContainerBench.measure()),
+            new NamedBench(
                     "job-pause",
                     "the pauses of jobs of 1, 8 and 128 small processes, compared with release 0.2",
                     nodes -> JobBench.pauses()),

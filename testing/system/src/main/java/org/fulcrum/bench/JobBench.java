@@ -147,7 +147,7 @@ final class JobBench {
     }
 
     /** Moves two jobs from n2 to n3 and back, in turns. */
-    private static double[][] pausesInTurns(Lab lab, String id, Lab otherLab, String otherId) {
+    static double[][] pausesInTurns(Lab lab, String id, Lab otherLab, String otherId) {
         double[] values = new double[SAMPLES];
         double[] baseline = new double[SAMPLES];
         for (int i = 0; i < SAMPLES; i++) {

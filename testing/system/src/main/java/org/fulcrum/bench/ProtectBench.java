@@ -115,7 +115,7 @@ final class ProtectBench {
     }
 
     /** Returns the megabytes that the checkpoint has written. */
-    private double checkpoint(String id) {
+    static double checkpoint(Lab lab, String id) {
         return lab.json("n1", "checkpoint", id)
                         .getAsJsonObject()
                         .getAsJsonObject("result")
@@ -127,7 +127,7 @@ final class ProtectBench {
 
     private double pauseOfCheckpoint(String id) throws IOException, InterruptedException {
         double start = now();
-        double unusedMegabytes = checkpoint(id);
+        double unusedMegabytes = checkpoint(lab, id);
         return pauseSince(start).seconds;
     }
 
@@ -140,7 +140,7 @@ final class ProtectBench {
             shell("sleep 1");
             values[1][i] = pauseOfCheckpoint(id);
             shell("rm busy; fulcrum checkpoint $0; touch tenth; while [ -e tenth ]; do sleep 0.1; done", id);
-            values[2][i] = checkpoint(id);
+            values[2][i] = checkpoint(lab, id);
             values[3][i] = TENTH_MEGABYTES;
             values[4][i] = Double.parseDouble(shell(
                     "TIMEFORMAT=%3R; { time dd if=/dev/zero of=$0 bs=1M count=1024 conv=fsync status=none; } 2>&1; rm $0",

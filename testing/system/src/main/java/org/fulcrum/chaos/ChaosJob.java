@@ -30,7 +30,7 @@ final class ChaosJob {
      * options.
      */
     private static final String CALLER = """
-        fulcrum run $2 -- sh -c "echo \\$FULCRUM_JOB >id; export PATH=/usr/bin:/bin LC_ALL=C; exec $1" >>errors 2>&1
+        fulcrum run $2 -- sh -c "echo \\$FULCRUM_JOB >id; export PATH=/usr/bin:/bin LC_ALL=C; $1" >>errors 2>&1
         echo $? >status
         """;
 
@@ -52,14 +52,14 @@ final class ChaosJob {
     private String home;
     private boolean hasCaller = true;
 
-    /** Starts the job, and waits for its first number. */
-    ChaosJob(Lab lab, JobKind kind, String home) throws IOException {
+    /** Starts the job, and waits for its first number. {@code setup} has shell commands that precede its script. */
+    ChaosJob(Lab lab, JobKind kind, String home, String setup) throws IOException {
         this.lab = lab;
         this.kind = kind;
         this.home = home;
         firstHome = home;
         directory = Files.createTempDirectory(lab.stateDirectory(), kind.label());
-        String command = kind.install(directory);
+        String command = setup + "exec " + kind.install(directory);
         String options = kind == JobKind.RING ? "--nodes " + String.join(",", Chaos.NODES) : "";
         lab.exec(home, "sh", "-c", START, directory.toString(), Integer.toString(UID), CALLER, command, options)
                 .requireSuccess();
@@ -251,7 +251,8 @@ final class ChaosJob {
     /** A job network warns at its start if pasta is not installed. No job of a chaos run needs pasta. */
     private List<String> errors() {
         return lines("errors").stream()
-                .filter(line -> !line.contains("install pasta"))
+                .filter(line -> !line.contains("install pasta")
+                        && !(kind == JobKind.CLIENT && line.startsWith("fulcrum: the connection to")))
                 .toList();
     }
 }

@@ -11,8 +11,10 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.fulcrum.lab.Apptainer;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.OutsideServer;
 
 /** One chaos run with whole jobs. With faults, each machine of a move loses its power at each fault point. */
 final class JobChaos {
@@ -30,6 +32,8 @@ final class JobChaos {
     /** The kinds that start next. The kind of an ended job goes to the end. */
     private final Queue<JobKind> nextKinds = new ArrayDeque<>();
 
+    private String setup = "";
+
     JobChaos(Lab lab, ChaosOptions options) {
         this.lab = lab;
         this.options = options;
@@ -41,7 +45,8 @@ final class JobChaos {
         System.err.println("chaos: seed " + options.seed());
         List<PowerCut> cuts = new ArrayList<>(options.faults() ? PowerCut.all() : List.of());
         Collections.shuffle(cuts, random);
-        try {
+        try (OutsideServer server = OutsideServer.start(lab)) {
+            setup = Apptainer.SETUP + server.setup() + "export FULCRUM_RESET=$PORT; ";
             for (int i = 0; i < cuts.size(); i++) {
                 moveUntil(options.moves() * (i + 1) / (cuts.size() + 1));
                 cause(cuts.get(i));
@@ -61,7 +66,15 @@ final class JobChaos {
                 nextKinds.addAll(JobKind.mix());
             }
             JobKind kind = nextKinds.remove();
-            jobs.add(new ChaosJob(lab, kind, kind == JobKind.ARRAY ? Chaos.NODES.getFirst() : rounds.nodeOtherThan()));
+            if (kind == JobKind.CONTAINER) {
+                if (!Apptainer.isAvailable()) {
+                    System.err.println("chaos: containers are left out, because they require micromamba and FUSE");
+                    continue;
+                }
+                Apptainer.installIn(lab);
+            }
+            jobs.add(new ChaosJob(
+                    lab, kind, kind == JobKind.ARRAY ? Chaos.NODES.getFirst() : rounds.nodeOtherThan(), setup));
         }
     }
 

@@ -18,6 +18,8 @@ enum JobKind {
     DAEMON("daemon.sh"),
     MAKE("make.sh"),
     DIRECT_READER("direct-reader.py"),
+    CONTAINER("container.sh"),
+    CLIENT("client.py"),
     /** A job with one part per node. */
     RING("ring.py");
 
@@ -29,7 +31,7 @@ enum JobKind {
 
     /** Returns the kinds of the jobs without parts that run side by side by default. */
     static List<JobKind> mix() {
-        return List.of(ARRAY, ARRAY, ARRAY, POOL, DAEMON, MAKE, DIRECT_READER, COUNTER);
+        return List.of(ARRAY, ARRAY, ARRAY, POOL, DAEMON, MAKE, DIRECT_READER, COUNTER, CONTAINER, CLIENT);
     }
 
     /** Returns the name of the kind in the results. */

@@ -45,7 +45,7 @@ final class PartChaos {
         try {
             while (tally.moves() < options.moves()) {
                 while (jobs.size() < options.programs()) {
-                    jobs.add(new ChaosJob(lab, JobKind.RING, Chaos.NODES.getFirst()));
+                    jobs.add(new ChaosJob(lab, JobKind.RING, Chaos.NODES.getFirst(), ""));
                 }
                 moveParts(
                         jobs.stream().flatMap(job -> chooseMoves(job).stream()).toList());

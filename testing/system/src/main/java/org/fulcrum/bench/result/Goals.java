@@ -21,6 +21,9 @@ final class Goals {
             entry("large rank, whole migration", 1.5),
             entry("uneven job, 2 per core", 1.05),
             entry("uneven job, 6 per core", 1.05),
+            // Containers
+            entry("pause of a job with 1 GiB in Apptainer", 2.0),
+            entry("later checkpoint of a job in Apptainer", 1.3),
             // Protected jobs between their checkpoints
             entry("computing, protected", 1.01),
             entry("random reads, protected", 1.1),

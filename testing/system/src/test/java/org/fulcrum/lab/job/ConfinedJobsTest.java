@@ -206,10 +206,7 @@ class ConfinedJobsTest {
     print(os.read(master, 2).decode())"
     """.formatted(ScriptJob.PAUSE);
         try (ScriptJob job = new ScriptJob(lab, script)) {
-            job.moveTo("n2");
-            job.moveTo("n3");
-            job.order("hibernate").requireSuccess();
-            job.order("resume", "n2").requireSuccess();
+            job.travel();
             assertEquals(0, job.finish().status(), () -> job.text("out"));
             assertEquals("n2", job.text("out"));
         }

@@ -221,7 +221,6 @@ class JobMoveTest {
             unshare --user --map-current-user $JOB     # true                          # namespaces
             flock lock $JOB                            # true                          # has a lock that a process outside
             exec 7>shared; $JOB                        # true                          # descriptor 7
-            $JOB                                       # exec 7>/dev/udp/127.0.0.1/9   # connected UDP socket
             $JOB                                       # d=$(mktemp -d); touch $d/f; chmod 0 $d; trap "chmod 700 $d" EXIT # may not search
             """)
     void jobThatCannotMoveContinuesAtHome(String call, String preparation, String cause) throws IOException {

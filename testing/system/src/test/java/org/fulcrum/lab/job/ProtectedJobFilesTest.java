@@ -1,7 +1,6 @@
 package org.fulcrum.lab.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +8,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Supplier;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.linux.sys.KernelFeatures;
+import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
@@ -188,30 +189,38 @@ class ProtectedJobFilesTest extends ProtectedJobLab {
     }
 
     private static String inContainer(String directory) {
-        return "bwrap --ro-bind / / --dev /dev --tmpfs /tmp --unshare-pid --proc /proc --bind $PWD " + directory
-                + " --chdir " + directory + " bash -c 'touch /tmp/own; " + SCRIPT + "'; exit $?";
+        return "touch bound; bwrap --ro-bind / / --dev /dev --tmpfs /tmp --bind bound /tmp/file --unshare-pid --proc /proc --bind $PWD "
+                + directory + " --chdir " + directory + " bash -c 'touch /tmp/own; "
+                + SCRIPT.replace("mkdir", "echo $i >>/tmp/file; mkdir") + "'; exit $?";
     }
 
-    @Test
-    void filesOfAContainerAreRolledBack() throws IOException {
-        try (ScriptJob job = start("", inContainer("$PWD"))) {
+    /** The undo log leaves out the job's own /tmp, but not a shared directory that is bound there. */
+    @ParameterizedTest
+    @ValueSource(strings = {"$PWD", "/mnt", "/tmp/work"})
+    void filesOfAContainerAreRolledBack(String directory) throws IOException {
+        try (ScriptJob job = start("", inContainer(directory))) {
             signal(job, "KILL", "fulcrum-keeper");
             awaitProtected(job, 3);
             assertRanOnce(job);
+            assertEquals("1\n2", job.text("bound"));
         }
     }
 
-    /** The undo log leaves out the job's own /tmp. */
-    @ParameterizedTest
-    @ValueSource(strings = {"/mnt", "/tmp/work"})
-    void containerWithOtherPathsReportsThatItIsUnprotected(String directory) throws IOException {
-        try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "exec $JOB >out 2>&1", inContainer(directory))) {
-            step(job, 1);
-            step(job, 2);
-            assertTrue(
-                    row(job).get("checkpoint").isJsonNull()
-                            && row(job).get("detail").getAsString().contains("outside of its container"),
-                    () -> row(job).toString());
+    @Test
+    void containerRestartsFromIncrements() throws IOException {
+        String holder =
+                "bwrap --dev-bind / / --unshare-user perl -e '$m = 7; $m x= 2e8; mkdir q(filled); select $a, $a, $a, 0.05 until -e q(go); exit($m =~ tr/7// != 2e8)' & ";
+        try (ScriptJob job = start(
+                "", holder + "until [ -e filled ]; do sleep 0.05; done; trap 'wait $! || exit 1' EXIT; " + SCRIPT)) {
+            long bytes = lab.json("n1", "checkpoint", job.id())
+                    .getAsJsonObject()
+                    .getAsJsonObject("result")
+                    .getAsJsonObject("cost")
+                    .get("bytes")
+                    .getAsLong();
+            assertEquals(KernelFeatures.has(KernelFeature.WRITE_TRACKING), bytes < 50_000_000, bytes + " bytes");
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
             assertRanOnce(job);
         }
     }

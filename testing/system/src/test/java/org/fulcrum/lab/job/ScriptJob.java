@@ -40,7 +40,7 @@ final class ScriptJob implements AutoCloseable {
         this(lab, "here", call, script);
     }
 
-    /** Also sets the option {@code --home}. */
+    /** Also sets the option {@code --home}, or {@code --nodes} if the text begins with that. */
     ScriptJob(Lab lab, String home, String call, String script) throws IOException {
         this.lab = lab;
         directory = Files.createTempDirectory(lab.stateDirectory(), "job");
@@ -62,7 +62,8 @@ final class ScriptJob implements AutoCloseable {
                 "--default-signal",
                 "-C",
                 directory.toString(),
-                "JOB=fulcrum run --home " + home + " --name " + name + " -- bash job.sh",
+                "JOB=fulcrum run " + (home.startsWith("--nodes") ? "" : "--home ") + home + " --name " + name
+                        + " -- bash job.sh",
                 "setsid",
                 "-w",
                 "bash",
@@ -137,6 +138,14 @@ final class ScriptJob implements AutoCloseable {
 
     void moveTo(String node) {
         migrate(node).requireSuccess();
+    }
+
+    /** Migrates the job twice, stores it, and resumes it on n2. */
+    void travel() {
+        moveTo("n2");
+        moveTo("n3");
+        order("hibernate").requireSuccess();
+        order("resume", "n2").requireSuccess();
     }
 
     /** Lets the script continue after {@link #PAUSE}. */

@@ -77,7 +77,7 @@ class SlurmSurveyTest extends SlurmSite {
             Sample.blocked(
                     "netlink",
                     "is no socket of Unix, TCP or UDP",
-                    python("s = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW)")),
+                    python("s = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW); s.bind((0, 1))")),
             Sample.blocked(
                     "native AIO",
                     "the mapping of /[aio]",
@@ -105,7 +105,7 @@ class SlurmSurveyTest extends SlurmSite {
             "multi-node job without a job network",
             "running srun without a job network",
             "TCP connection that leaves the job",
-            "connected UDP socket, or a socket of another protocol",
+            "socket that depends on its node",
             "file or directory on a local disk",
             "SQLite database in a scratch directory",
             "process that a signal has stopped",

@@ -1,0 +1,207 @@
+package org.fulcrum.lab.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import org.fulcrum.lab.Apptainer;
+import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Jobs with containers of Apptainer. */
+@SecondTier
+@EnabledIf(value = "org.fulcrum.lab.Apptainer#isAvailable", disabledReason = "Apptainer requires micromamba and FUSE")
+@Tag("lab")
+@Tag("runtime.job")
+@Tag("native-btl.keeper")
+class ApptainerTest extends ProtectedJobLab {
+    private static final String EXEC = "apptainer exec --no-home --bind $PWD:/data --pwd /data ";
+    private static final String VIEW =
+            """
+        view() { id -un; echo $$ $PPID; pwd -P; ls -A / /etc /dev/; stat -c "%U %a" /opt/numbers; grep -E "^(Cap|NoNew)" /proc/$$/status; touch /opt/new; cat /tmp/a$$; }
+        echo kept >/tmp/a$$; exec 7</opt/numbers; read -r first <&7; view >before 2>&1
+        """ + ScriptJob.PAUSE + "view >after 2>&1; seq 2 100000 | cmp - <(cat <&7) && hostname; exit 7";
+
+    ApptainerTest() throws IOException {
+        super("t-apptainer");
+        Apptainer.installIn(lab);
+    }
+
+    private ScriptJob viewer(String call) throws IOException {
+        return new ScriptJob(lab, Apptainer.SETUP + call + " bash -c '" + VIEW + "'; exit $?");
+    }
+
+    private void assertSameView(ScriptJob job, String node) throws IOException {
+        assertEquals(7, job.finish().status(), () -> job.text("out"));
+        assertEquals(node, job.text("out"));
+        assertContains("Read-only file system", job.text("before"));
+        assertEquals(job.text("before"), job.text("after"));
+    }
+
+    @AfterEach
+    void noServerIsLeft() throws IOException {
+        for (String node : lab.nodes()) {
+            Waits.until(
+                    "the servers on " + node + " end",
+                    Duration.ofSeconds(20),
+                    () -> lab.exec(node, "pgrep", "squashfuse").status() == 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                EXEC + "$IMAGES/image.sif",
+                EXEC + "--containall $IMAGES/image.sif",
+                "exec " + EXEC + "$IMAGES/sandbox",
+                "cp $IMAGES/image.sif /tmp/$$.sif; exec " + EXEC + "--bind /var/cache /tmp/$$.sif"
+            })
+    void containerSeesTheSameAfterTwoMigrationsAndAHibernation(String call) throws IOException {
+        try (ScriptJob job = viewer(call)) {
+            job.travel();
+            assertSameView(job, "n2");
+        }
+    }
+
+    @Test
+    void replacementOfTheStarterForwardsSignalsAndTheirEnd() throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                Apptainer.SETUP + EXEC
+                        + "$IMAGES/image.sif sh -c 'touch inside; exec sleep 99' & until [ -e inside ]; do sleep 0.1; done; "
+                        + ScriptJob.PAUSE + "kill -USR1 $!; wait $!")) {
+            job.moveTo("n2");
+            assertEquals(128 + 10, job.finish().status());
+        }
+    }
+
+    @Test
+    void changedImageIsRefusedUntilTheOldOneIsBack() throws IOException {
+        try (ScriptJob job = viewer("cp $IMAGES/image.sif .; " + EXEC + "image.sif")) {
+            overwrite(job, "other.sif");
+            assertContains(
+                    "has changed since the container started", job.migrate("n2").errors());
+            overwrite(job, "image.sif");
+            job.order("hibernate").requireSuccess();
+            overwrite(job, "other.sif");
+            assertContains(
+                    "images of Apptainer that have changed",
+                    job.order("resume", "n2", "--force").errors());
+            overwrite(job, "image.sif");
+            job.order("resume", "n2").requireSuccess();
+            Files.delete(job.file("image.sif"));
+            job.moveTo("n3");
+            job.moveTo("n2");
+            assertSameView(job, "n2");
+        }
+    }
+
+    private void overwrite(ScriptJob job, String image) {
+        lab.exec(
+                        "n1",
+                        "cp",
+                        "--preserve=timestamps",
+                        Apptainer.IMAGES + "/" + image,
+                        job.file("image.sif").toString())
+                .requireSuccess();
+    }
+
+    @Test
+    void changedProgramOfASandboxKeepsTheJobStored() throws IOException {
+        try (ScriptJob job = viewer("cp -a $IMAGES/sandbox .; " + EXEC + "sandbox")) {
+            job.order("hibernate").requireSuccess();
+            Path program = job.file("sandbox/bin/bash");
+            Path old = Files.move(program, job.file("old"));
+            Files.copy(job.file("sandbox/bin/sh"), program);
+            assertContains(
+                    "has changed: /bin/bash",
+                    job.order("resume", "n2", "--force").errors());
+            Files.move(old, program, StandardCopyOption.REPLACE_EXISTING);
+            job.order("resume", "n2").requireSuccess();
+            assertSameView(job, "n2");
+        }
+    }
+
+    @Test
+    void stoppedServerAndTargetWithoutFuseAreRefused() throws IOException {
+        try (ScriptJob job = viewer(EXEC + "$IMAGES/image.sif")) {
+            signal(job, "STOP", "squashfuse_ll");
+            String silent = job.migrate("n2").errors();
+            signal(job, "CONT", "squashfuse_ll");
+            lab.exec("n2", "mount", "--bind", "/etc/passwd", "/dev/fuse").requireSuccess();
+            String withoutDevice = job.explain("n2").text();
+            lab.exec("n2", "umount", "/dev/fuse").requireSuccess();
+
+            assertContains("the FUSE server of Apptainer", silent);
+            assertContains("cannot open /dev/fuse", withoutDevice);
+            assertSameView(job, "n1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--writable-tmpfs", "--underlay"})
+    void unknownLayoutGetsOneReason(String option) throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab, Apptainer.SETUP + EXEC + option + " $IMAGES/image.sif sh -c '" + ScriptJob.PAUSE + "'")) {
+            assertLinesMatch(
+                    List.of("cannot move", " *blocker job-confined: Apptainer .*"),
+                    job.explain("n2").text().lines().toList());
+            job.finish().requireSuccess();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$IMAGES/image.sif", "--containall $IMAGES/image.sif", "$IMAGES/sandbox"})
+    void containerRestartsAfterACrash(String image) throws IOException {
+        try (ScriptJob job = start(
+                "",
+                Apptainer.SETUP + EXEC + image + " bash -c '" + SCRIPT.replace("mkdir", "touch /opt/new 2>&-; mkdir")
+                        + "'; exit $?")) {
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            job.order("checkpoint").requireSuccess();
+            assertRanOnce(job);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"here, ''", "here, --sharens", "'--nodes n1,n2', ''"})
+    void ranksInContainersMigrateDuringLargeMessages(String home, String option) throws IOException {
+        String script = Apptainer.SETUP + """
+            cat >ring.py <<'END'
+            import os, time
+            from mpi4py import MPI
+            world, step = MPI.COMM_WORLD, 0
+            while not world.bcast(os.path.exists('go')):
+                step += 1
+                assert world.sendrecv(bytes([step % 256]) * 2**20, 1 - world.rank) == bytes([step % 256]) * 2**20
+                open('ready', 'a').close(); time.sleep(0.01)
+            os.write(1, b'right\\n')
+            END
+            mpirun.openmpi -x HOME -x PATH -x APPTAINER_SILENT --oversubscribe --map-by node -n 2 apptainer exec --bind /usr,/etc/alternatives,/etc/openmpi OPTION $IMAGES/image.sif /usr/bin/python3 ring.py
+            """.replace("OPTION", option);
+        try (ScriptJob job = new ScriptJob(lab, home, "exec $JOB >out 2>errors", script)) {
+            if (home.contains("--nodes")) {
+                lab.fulcrum("n3", "migrate", "--job", job.id() + "/n2", "n3").requireSuccess();
+                job.order("hibernate").requireSuccess();
+                job.order("resume").requireSuccess();
+            } else {
+                job.travel();
+            }
+            assertEquals(0, job.finish().status(), () -> job.text("errors"));
+            assertEquals("right\nright", job.text("out"));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package org.fulcrum.lab.slurm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.fulcrum.lab.Apptainer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/** Programs with containers and with outside connections outlive a rolling reboot. */
+@EnabledIf(value = "org.fulcrum.lab.Apptainer#isAvailable", disabledReason = "Apptainer requires micromamba and FUSE")
+@Timeout(value = 1200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SlurmRealProgramsTest extends SlurmSite {
+    private static final String WORKFLOW = Apptainer.SETUP + """
+        cat >Snakefile <<END
+        rule total:
+            input: "part1", "part2", "part3"
+            output: "total"
+            container: "$IMAGES/other.sif"
+            shell: "cat {input} >{output}"
+        rule part:
+            output: "part{n}"
+            container: "$IMAGES/image.sif"
+            shell: "exec 7</opt/numbers; echo {wildcards.n} >{output}; %s grep -c . <&7 >>{output}"
+        END
+        /usr/bin/snakemake --use-singularity --cores 2 >&2 && echo $(<total)
+        """.formatted(BatchJob.PAUSE);
+
+    private static final String POOL = """
+        /usr/bin/python3 - <<'END'
+        import os, time, psycopg_pool
+        with psycopg_pool.ConnectionPool('host=HOST user=lab dbname=postgres', min_size=3) as pool:
+            def run(statement):
+                pool.check()
+                with pool.connection() as base: return base.execute(statement)
+            run('create table t (n int)'); open('ready', 'w').close(); count = 0
+            while not os.path.exists('go'):
+                run('insert into t values (1)'); count += 1; time.sleep(2)
+            print(run('select count(*) from t').fetchone() == (count,))
+        END
+        """;
+
+    private static final String WEB = """
+        FULCRUM_RESET=8080 /usr/bin/python3 - <<'END'
+        import os, time, requests
+        session, pages = requests.Session(), set(); session.trust_env = False
+        while not os.path.exists('go'):
+            pages.add(session.get('http://HOST:8080/').text); open('ready', 'w').close(); time.sleep(2)
+        print(*pages)
+        END
+        """;
+
+    SlurmRealProgramsTest() throws IOException {
+        super(
+                "t-slurm-real",
+                "--config",
+                "n1: network.reset=5432",
+                "--config",
+                "n2: network.reset=5432",
+                "--config",
+                "n3: network.reset=5432");
+        Apptainer.installIn(lab);
+    }
+
+    private Process startServers() throws IOException {
+        Path directory = Files.createDirectory(lab.stateDirectory().resolve("servers"));
+        try (InputStream script = Objects.requireNonNull(getClass().getResourceAsStream("servers.sh"))) {
+            Files.copy(script, directory.resolve("servers.sh"));
+        }
+        return lab.startOutsideNodes(
+                directory.resolve("log"),
+                "sh",
+                "-c",
+                "cd $0 && chown nobody . && exec " + AS_USER + "bash servers.sh",
+                directory.toString());
+    }
+
+    private static void assertEnds(BatchJob job, String output) throws IOException {
+        job.resume();
+        job.awaitFields("COMPLETED", "State");
+        assertEquals(List.of(job.id(), output), List.of(job.text("starts"), job.text("out")), () -> job.text("err"));
+    }
+
+    @Test
+    void workflowAndClientsOutliveARollingReboot() throws IOException {
+        Process servers = startServers();
+        String host = Objects.requireNonNull(servers.inputReader().readLine(), "the servers have not started");
+        try (BatchJob workflow = new BatchJob(lab, "--mem 500", WORKFLOW);
+                BatchJob pool = new BatchJob(lab, "--mem 200", POOL.replace("HOST", host));
+                BatchJob web = new BatchJob(lab, "--mem 200 -w n2", WEB.replace("HOST", host))) {
+            assertContains(
+                    "2 of 2 nodes done",
+                    lab.exec(
+                                    "n3",
+                                    Duration.ofMinutes(8),
+                                    "sh",
+                                    "-c",
+                                    "fulcrum reboot 'n[1-2]' && fulcrum reboot --status --wait")
+                            .requireSuccess());
+
+            assertEnds(workflow, "1 100000 2 100000 3 100000");
+            assertEnds(pool, "True");
+            assertEnds(web, "page");
+            assertContains(host + ":5432 was reset", pool.text("err"));
+            assertContains(host + ":8080 was reset", web.text("err"));
+        } finally {
+            servers.getOutputStream().close();
+            servers.onExit().join();
+        }
+    }
+
+    @Test
+    void containerBelowSrunMigrates() throws IOException {
+        try (BatchJob job = new BatchJob(
+                lab,
+                "--export=ALL,FULCRUM_NETWORK=on",
+                Apptainer.SETUP + "srun apptainer exec $IMAGES/image.sif sh -c '" + BatchJob.PAUSE
+                        + "grep -c . /opt/numbers'")) {
+            job.migrate("n2").requireSuccess();
+            assertEnds(job, "100000");
+        }
+    }
+}
