@@ -36,7 +36,8 @@ record Alternatives(Operator operator, MapModel model, MoveSender moves, Executo
         if (model.shown().filter(cluster -> cluster.jobs().canStore()).isPresent()) {
             candidates.add(new Candidate(
                     () -> operator.jobs()
-                            .send(new JobOrder.Explain(job.wholeKey(), job.hasParts(), MoveCost.STORAGE, false, false)),
+                            .send(new JobOrder.Explain(
+                                    job.wholeKey(), job.hasParts(), MoveCost.STORAGE, false, false, false)),
                     "It can hibernate.",
                     new Notice.Action("Hibernate", () -> moves.moveJob(job.id(), JobCommands.STORAGE))));
         }

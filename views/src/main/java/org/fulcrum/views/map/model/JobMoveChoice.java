@@ -31,7 +31,7 @@ record JobMoveChoice(JobEntry job, Destination to, boolean isForced) {
             return jobs.send(new JobOrder.Resume(job.wholeKey(), job.hasParts(), node.word(), isForced, false));
         }
         return usesStorage()
-                ? jobs.send(new JobOrder.Hibernate(job.wholeKey(), job.hasParts(), isForced))
+                ? jobs.send(new JobOrder.Hibernate(job.wholeKey(), job.hasParts(), isForced, false))
                 : jobs.move(job.job().key(), to);
     }
 

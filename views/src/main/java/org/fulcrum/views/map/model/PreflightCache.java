@@ -80,7 +80,8 @@ final class PreflightCache {
         request(
                 new Question(key, 0, node),
                 () -> to.equals(JobCommands.STORAGE)
-                        ? operator.jobs().send(new JobOrder.Explain(job.wholeKey(), job.hasParts(), node, false, false))
+                        ? operator.jobs()
+                                .send(new JobOrder.Explain(job.wholeKey(), job.hasParts(), node, false, false, false))
                         : operator.jobs().explain(key, to),
                 listener);
     }
