@@ -2,9 +2,7 @@
 #include "call_source.h"
 
 #include <fcntl.h>
-#include <limits.h>
 #include <pthread.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
@@ -15,20 +13,10 @@
 #include "guard.h"
 #include "processes.h"
 
-#define SERVER "/squashfuse"
 #define DEVICE "/dev/fuse"
 
 static _Atomic int source = GUARD_LISTENER;
 static int queue[2];
-
-static bool is_server(pid_t tid)
-{
-	char link[32], path[PATH_MAX] = "", *name;
-
-	snprintf(link, sizeof(link), "/proc/%d/exe", (int)tid);
-	name = readlink(link, path, sizeof(path) - 1) > 0 ? strrchr(path, '/') : NULL;
-	return name != NULL && strncmp(name, SERVER, strlen(SERVER)) == 0;
-}
 
 /* libfuse opens its device before the mount, and again for each new thread. Its other threads wait meanwhile. */
 static bool may_open_device(const struct seccomp_notif *call)
@@ -43,8 +31,8 @@ static bool is_of_server(const struct seccomp_notif *call)
 	struct iovec local = {path, sizeof(path)}, remote = {(void *)call->data.args[1], sizeof(path)};
 
 	if (call->data.nr == SYS_rt_sigaction)
-		return is_server((pid_t)call->pid);
-	return may_open_device(call) && is_server((pid_t)call->pid) &&
+		return process_serves_image((pid_t)call->pid);
+	return may_open_device(call) && process_serves_image((pid_t)call->pid) &&
 	       process_vm_readv((pid_t)call->pid, &local, 1, &remote, 1, 0) == sizeof(path) && memcmp(path, DEVICE, sizeof(path)) == 0;
 }
 
@@ -75,7 +63,7 @@ void call_source_note_process(pid_t pid)
 {
 	pthread_t thread;
 
-	if (source != GUARD_LISTENER || !is_server(pid))
+	if (source != GUARD_LISTENER || !process_serves_image(pid))
 		return;
 	if (pipe2(queue, O_CLOEXEC) != 0 || pthread_create(&thread, NULL, sort_calls, NULL) != 0)
 		_exit(EX_OSERR);

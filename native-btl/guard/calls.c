@@ -372,7 +372,7 @@ static void prepare_mapping(const struct mapping *mapping)
 
 void calls_prepare_open_files(pid_t pid)
 {
-	if (process_is_keeper(pid))
+	if (process_is_helper(pid))
 		return;
 	if (!process_for_each(pid, "fd", prepare_descriptor))
 		undo_log_give_up("process %d has other rights than its user, or hides its files", (int)pid);

@@ -42,7 +42,7 @@ static void scan_descriptor(pid_t pid, int fd)
 
 static void scan_process(pid_t pid)
 {
-	if (!process_for_each(pid, "fd", scan_descriptor) && !process_is_keeper(pid))
+	if (!process_for_each(pid, "fd", scan_descriptor) && !process_is_helper(pid))
 		is_complete = false;
 }
 

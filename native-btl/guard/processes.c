@@ -5,6 +5,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <linux/capability.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -160,9 +161,19 @@ pid_t thread_inner_id(pid_t tid)
 	return atoi(strrchr(line, '\t'));
 }
 
-bool process_is_keeper(pid_t pid)
+bool process_is_helper(pid_t pid)
 {
-	return process_number(pid, "status", "Name:\tfulcrum-keeper", 10) == 0;
+	return process_number(pid, "status", "Name:\tfulcrum-keeper", 10) == 0 ||
+	       process_number(pid, "status", "Name:\tstarter-suid", 10) == 0;
+}
+
+bool process_serves_image(pid_t tid)
+{
+	char link[32], path[PATH_MAX] = "", *name;
+
+	snprintf(link, sizeof(link), "/proc/%d/exe", (int)tid);
+	name = readlink(link, path, sizeof(path) - 1) > 0 ? strrchr(path, '/') : NULL;
+	return name != NULL && strncmp(name, "/squashfuse", strlen("/squashfuse")) == 0;
 }
 
 bool process_is_invisible(pid_t pid)

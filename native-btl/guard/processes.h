@@ -33,8 +33,11 @@ long long thread_stat_field(pid_t tid, int field);
 /* Returns the id of a thread in its own PID namespace, or -1. */
 pid_t thread_inner_id(pid_t tid);
 
-/* Returns whether a process is the keeper, or its copy that is the parent of the first process. */
-bool process_is_keeper(pid_t pid);
+/* Returns whether a process is a keeper, or the setuid starter of Apptainer. Both hide their files, and change none of the job. */
+bool process_is_helper(pid_t pid);
+
+/* Returns whether a thread belongs to the FUSE server of a container. It must never wait for the guard. */
+bool process_serves_image(pid_t tid);
 
 /* Returns whether a process is missing in /proc for its user. With hidepid, that does not mean that it has ended. */
 bool process_is_invisible(pid_t pid);

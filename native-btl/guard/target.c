@@ -287,7 +287,7 @@ static int open_link(pid_t tid, const char *link)
 	snprintf(path, sizeof(path), "/proc/%d/%s", (int)tid, link);
 	fd = open(path, O_PATH | O_CLOEXEC);
 	/* The files of a thread that is ending belong to root. */
-	if (fd < 0 && ((errno != ENOENT && errno != ESRCH) || process_is_invisible(tid)) && process_has_memory(tid) && !process_is_keeper(tid))
+	if (fd < 0 && ((errno != ENOENT && errno != ESRCH) || process_is_invisible(tid)) && process_has_memory(tid) && !process_is_helper(tid))
 		undo_log_give_up("process %d has other rights than its user, or hides its files", (int)tid);
 	return fd;
 }

@@ -107,7 +107,7 @@ static void seize_if_it_has_handlers(pid_t pid)
 {
 	long long caught = process_number(pid, "status", "SigCgt:", 16);
 
-	if (caught != -1 && ((uint64_t)caught & ~harmless) != 0 && !process_is_keeper(pid))
+	if (caught != -1 && ((uint64_t)caught & ~harmless) != 0 && !process_is_helper(pid) && !process_serves_image(pid))
 		seize_process(pid);
 }
 

@@ -22,16 +22,19 @@ public final class ApptainerProcesses {
     /** Returns whether a process is a starter. While a container starts, the children of its starter look the same. */
     public static boolean isStarter(int pid) {
         String name = nameOf(pid);
-        return name.equals(REPLACEMENT)
+        return name.equals(REPLACEMENT) && isReplacement(pid)
                 || name.startsWith("starter")
                         && ProcFs.executable(pid)
                                 .filter(PROGRAM.asMatchPredicate())
                                 .isPresent();
     }
 
-    /** Returns whether a process replaces a starter. */
+    /** Returns whether a process replaces a starter. With a link, a user could give any setuid program its name. */
     public static boolean isReplacement(int pid) {
-        return nameOf(pid).equals(REPLACEMENT);
+        return nameOf(pid).equals(REPLACEMENT)
+                && ProcFs.executable(pid)
+                        .filter(path -> path.contains("fulcrum-keeper"))
+                        .isPresent();
     }
 
     static String nameOf(int pid) {

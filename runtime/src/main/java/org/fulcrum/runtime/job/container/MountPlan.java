@@ -164,6 +164,9 @@ public final class MountPlan {
                 && IMAGE_LAYERS.matcher(line.options()).matches()) {
             return new Container.Mount(Container.Kind.SESSION, "", ContainerImage.ROOT, line.flags(), 0);
         }
+        if (sessionDevice.isPresent() && line.type().equals("sysfs")) { // only a setuid starter can mount a new one
+            return new Container.Mount(Container.Kind.BIND, line.point(), "/sys" + line.root(), line.flags(), 0);
+        }
         Container.Kind kind = OWN_TYPES.get(line.type());
         Container.Mount first = ownByDevice.get(line.device());
         if (first != null && kind == Container.Kind.PROC) {

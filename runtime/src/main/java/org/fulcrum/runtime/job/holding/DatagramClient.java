@@ -6,6 +6,7 @@ import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_PROTOCOL;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
@@ -108,7 +109,7 @@ public record DatagramClient(
                 groups,
                 ints(MEMBERSHIP_BYTES));
         if (!NETLINK_PROTOCOLS.contains(protocol)
-                || !BitSet.valueOf(groups.array()).isEmpty()) {
+                || !BitSet.valueOf(head(groups, MEMBERSHIP_BYTES)).isEmpty()) {
             throw new Unmovable(ObstacleKind.OTHER_SOCKET, "is a netlink socket that depends on this kernel");
         }
         if ((FileCalls.events(socket.fd()) & POLLIN) != 0) {
@@ -119,7 +120,7 @@ public record DatagramClient(
         return new DatagramClient(
                 SocketKind.read(socket.fd()),
                 protocol,
-                own.getInt(NETLINK_PORT) == 0 ? new byte[0] : own.array(),
+                own.getInt(NETLINK_PORT) == 0 ? new byte[0] : head(own, NETLINK_ADDRESS_BYTES),
                 new byte[0],
                 false);
     }

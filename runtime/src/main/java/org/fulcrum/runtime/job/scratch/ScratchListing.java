@@ -131,13 +131,15 @@ public final class ScratchListing {
                         + MAX_DEPTH + " levels");
             }
             String name = child.substring(place.length());
+            if (skipped.contains(directory + name)) {
+                continue;
+            }
             Optional<FileStatus> found = FileStatus.of(agent, child);
             if (found.isEmpty() && agent.call(Nr.ACCESS, place, X_OK) == -Errno.EACCES) {
                 unreadable.add(directory);
                 return;
             }
-            found.filter(_ -> !skipped.contains(directory + name))
-                    .filter(status -> status.type() != S_IFDIR
+            found.filter(status -> status.type() != S_IFDIR
                             || status.device() == device && !name.startsWith("/" + PRIVATE_PREFIX))
                     // Everybody's files are in /tmp, so a job that works there needs only those of its user.
                     .ifPresent(status -> addEntry(

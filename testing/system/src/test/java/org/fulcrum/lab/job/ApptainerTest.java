@@ -1,8 +1,11 @@
 package org.fulcrum.lab.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import org.fulcrum.lab.Apptainer;
+import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
@@ -163,11 +167,12 @@ class ApptainerTest extends ProtectedJobLab {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"$IMAGES/image.sif", "--containall $IMAGES/image.sif", "$IMAGES/sandbox"})
-    void containerRestartsAfterACrash(String image) throws IOException {
+    @ValueSource(
+            strings = {EXEC + "$IMAGES/image.sif", EXEC + "--containall $IMAGES/image.sif", EXEC + "$IMAGES/sandbox"})
+    void containerRestartsAfterACrash(String call) throws IOException {
         try (ScriptJob job = start(
                 "",
-                Apptainer.SETUP + EXEC + image + " bash -c '" + SCRIPT.replace("mkdir", "touch /opt/new 2>&-; mkdir")
+                Apptainer.SETUP + call + " bash -c '" + SCRIPT.replace("mkdir", "touch /opt/new 2>&-; mkdir")
                         + "'; exit $?")) {
             signal(job, "KILL", "fulcrum-keeper");
             awaitProtected(job, 3);
@@ -177,8 +182,8 @@ class ApptainerTest extends ProtectedJobLab {
     }
 
     @ParameterizedTest
-    @CsvSource({"here, ''", "here, --sharens", "'--nodes n1,n2', ''"})
-    void ranksInContainersMigrateDuringLargeMessages(String home, String option) throws IOException {
+    @CsvSource({"here, apptainer exec", "here, apptainer exec --sharens", "'--nodes n1,n2', apptainer exec"})
+    void ranksInContainersMigrateDuringLargeMessages(String home, String call) throws IOException {
         String script = Apptainer.SETUP + """
             cat >ring.py <<'END'
             import os, time
@@ -190,8 +195,8 @@ class ApptainerTest extends ProtectedJobLab {
                 open('ready', 'a').close(); time.sleep(0.01)
             os.write(1, b'right\\n')
             END
-            mpirun.openmpi -x HOME -x PATH -x APPTAINER_SILENT --oversubscribe --map-by node -n 2 apptainer exec --bind /usr,/etc/alternatives,/etc/openmpi OPTION $IMAGES/image.sif /usr/bin/python3 ring.py
-            """.replace("OPTION", option);
+            mpirun.openmpi -x HOME -x PATH -x APPTAINER_SILENT --oversubscribe --map-by node -n 2 CALL --bind /usr,/etc/alternatives,/etc/openmpi $IMAGES/image.sif /usr/bin/python3 ring.py
+            """.replace("CALL", call);
         try (ScriptJob job = new ScriptJob(lab, home, "exec $JOB >out 2>errors", script)) {
             if (home.contains("--nodes")) {
                 lab.fulcrum("n3", "migrate", "--job", job.id() + "/n2", "n3").requireSuccess();
@@ -201,7 +206,38 @@ class ApptainerTest extends ProtectedJobLab {
                 job.travel();
             }
             assertEquals(0, job.finish().status(), () -> job.text("errors"));
+            assertFalse(job.text("errors").contains("errno"), () -> job.text("errors"));
             assertEquals("right\nright", job.text("out"));
+        }
+    }
+
+    private Closeable installSetuid(boolean usesKernel) {
+        lab.exec(
+                        "n1",
+                        Checkout.labScript(Checkout.own(), "setuid-apptainer.sh")
+                                .toString(),
+                        Apptainer.IMAGES,
+                        usesKernel ? "yes" : "no")
+                .requireSuccess();
+        return () -> lab.exec("n1", "umount", "--lazy", "/home").requireSuccess();
+    }
+
+    /** Such ranks read each other's memory, and must still be allowed to do so. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void ranksOfASetuidInstallationMigrate(boolean usesKernel) throws IOException {
+        assumeTrue(
+                !usesKernel || Files.readString(Path.of("/proc/filesystems")).contains("squashfs"),
+                "this kernel has no SquashFS");
+        try (Closeable _ = installSetuid(usesKernel)) {
+            ranksInContainersMigrateDuringLargeMessages("here", "/home/apptainer exec");
+        }
+    }
+
+    @Test
+    void containerOfASetuidInstallationRestartsAfterACrash() throws IOException {
+        try (Closeable _ = installSetuid(false)) {
+            containerRestartsAfterACrash("/home/" + EXEC + "$IMAGES/image.sif");
         }
     }
 }

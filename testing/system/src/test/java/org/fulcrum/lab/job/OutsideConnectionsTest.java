@@ -177,4 +177,30 @@ class OutsideConnectionsTest {
             Lab.awaitResult(listener, ScriptJob.TIMEOUT).requireSuccess();
         }
     }
+
+    /** Starts a journal on a node, which prints its first message and ends. */
+    private Process startJournal(String node) throws IOException {
+        Process journal = lab.startCommand(node, "sh", "-ec", """
+            mount --mkdir -t tmpfs journal /run/systemd; trap 'umount -l /run/systemd' EXIT; umask 0; mkdir /run/systemd/journal
+            python3 -uc "from socket import *; s = socket(AF_UNIX, SOCK_DGRAM); s.bind('/run/systemd/journal/socket'); print(); print(s.recv(99).decode())"
+            """);
+        assertEquals("", journal.inputReader().readLine());
+        return journal;
+    }
+
+    @SecondTier
+    @Test
+    void messagesReachTheJournalOfTheNewNode() throws IOException {
+        Process first = startJournal("n1");
+        Process second = startJournal("n2");
+        try (ScriptJob job = start("here", "", """
+            s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM); s.connect('/run/systemd/journal/socket')
+            s.send(b'before'); pause(); s.send(b'after')
+            """)) {
+            job.moveTo("n2");
+            assertEnds(job, "", 0);
+            assertEquals("before", first.inputReader().readLine());
+            assertEquals("after", second.inputReader().readLine());
+        }
+    }
 }
