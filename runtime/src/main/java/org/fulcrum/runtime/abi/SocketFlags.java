@@ -49,6 +49,7 @@ public final class SocketFlags {
     public static final int SOCK_SEQPACKET_CLOEXEC = 5 | 0x80000;
 
     public static final int SOL_SOCKET = 1;
+    public static final int SOL_NETLINK = 270;
 
     public static final int TCP_NODELAY = 1;
     public static final int TCP_KEEPIDLE = 4;
@@ -64,6 +65,7 @@ public final class SocketFlags {
     public static final int IPPROTO_IPV6 = 41;
     public static final int IPV6_V6ONLY = 26;
     public static final int TCP_INFO = 11;
+    public static final int TCP_QUICKACK = 12;
     public static final int SIOCOUTQ = 0x5411;
     public static final int TCP_ESTABLISHED = 1;
     public static final int TCP_SYN_RECV = 3;

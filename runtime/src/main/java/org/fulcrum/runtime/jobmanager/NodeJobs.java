@@ -12,7 +12,7 @@ import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.archive.JobSource;
 import org.fulcrum.runtime.archive.NodeArchive;
 import org.fulcrum.runtime.cluster.message.JobRequest;
-import org.fulcrum.runtime.input.PeerList;
+import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobHome;

@@ -2,7 +2,7 @@ package org.fulcrum.runtime.remotestart;
 
 import java.util.List;
 import java.util.Optional;
-import org.fulcrum.runtime.input.PeerList;
+import org.fulcrum.runtime.input.network.PeerList;
 
 /**
  * The settings of a node for remote starts.

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.input.PeerList;
+import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFindings;

@@ -10,10 +10,11 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.input.PeerList;
+import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.OutsidePeer;
 import org.fulcrum.runtime.job.ResetRules;
+import org.fulcrum.runtime.job.socket.OutsideConnection;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.Numbered;
 

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.holding;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_PROTOCOL;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
@@ -18,6 +19,8 @@ import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.socket.SocketKind;
+import org.fulcrum.runtime.job.socket.SocketState;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.network.TcpRepair;
@@ -104,7 +107,7 @@ public record DatagramClient(
                 "reading the groups of a socket",
                 Nr.GETSOCKOPT,
                 socket.fd(),
-                SocketKind.SOL_NETLINK,
+                SOL_NETLINK,
                 NETLINK_LIST_MEMBERSHIPS,
                 groups,
                 ints(MEMBERSHIP_BYTES));

@@ -27,6 +27,9 @@ import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.socket.OutsideConnection;
+import org.fulcrum.runtime.job.socket.SocketKind;
+import org.fulcrum.runtime.job.socket.SocketState;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
@@ -199,7 +202,9 @@ public final class HoldingReader {
             return DatagramClient.readLog(socket);
         }
         if (domain == AF_UNIX) {
-            SocketState state = SocketState.ofUnix(socket.status().inode(), this);
+            SocketState state = SocketState.ofUnix(socket.status().inode(), diagnosis())
+                    .orElseThrow(() -> new Unmovable(
+                            Obstacle.OUTSIDER, "belongs to another network namespace, or the kernel lacks unix_diag"));
             if (socket.first().info("scm_fds", 10) > 0) {
                 throw new Unmovable(Obstacle.BUSY, "has unread descriptors");
             }

@@ -8,6 +8,8 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartLink;
+import org.fulcrum.runtime.job.socket.SocketKind;
+import org.fulcrum.runtime.job.socket.SocketState;
 import org.fulcrum.runtime.linux.network.TcpRepair;
 import org.fulcrum.runtime.linux.network.TcpState;
 import org.fulcrum.runtime.linux.network.TcpTable;

@@ -27,6 +27,8 @@ import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.NameCaches;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.OutsidePeer;
+import org.fulcrum.runtime.job.socket.SocketKind;
+import org.fulcrum.runtime.job.socket.SocketState;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.net.RuntimeSockets;
 import org.fulcrum.runtime.linux.network.TcpRepair;
@@ -121,7 +123,7 @@ public record SocketEnd(
         }
         boolean isSteady =
                 List.of(TCP_ESTABLISHED, TCP_FIN_WAIT2, TCP_CLOSE_WAIT).contains(state.state());
-        if (job.scope().isFrozen() && !(isSteady && TcpBacklog.isAcknowledged(socket.fd()))) {
+        if (job.scope().isFrozen() && !(isSteady && SocketState.isAcknowledged(socket.fd()))) {
             throw new Unmovable(Obstacle.BUSY, "has bytes that its peer has not received yet");
         }
         return read(socket, state, job);
@@ -205,7 +207,7 @@ public record SocketEnd(
         try (TcpBacklog backlog = new TcpBacklog(job.keeper())) {
             backlog.makeRoom(channel.near(), queued.length);
             channel.fill(queued);
-            TcpBacklog.await(() -> TcpBacklog.isAcknowledged(channel.far()), List.of(channel.near()));
+            TcpBacklog.await(() -> SocketState.isAcknowledged(channel.far()), List.of(channel.near()));
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.job.socket.SocketState;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.sys.Descriptors;
@@ -95,10 +96,6 @@ final class TcpBacklog implements AutoCloseable {
             receivers.forEach(fd -> RUNTIME.call(Nr.RECVFROM, fd, struct(1), 1, MSG_PEEK | MSG_DONTWAIT));
             LockSupport.parkNanos(POLL_NANOS);
         }
-    }
-
-    static boolean isAcknowledged(int sender) {
-        return FileCalls.number(sender, SIOCOUTQ) == 0;
     }
 
     @Override

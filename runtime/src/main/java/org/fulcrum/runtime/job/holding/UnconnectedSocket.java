@@ -20,6 +20,8 @@ import java.util.List;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.socket.SocketKind;
+import org.fulcrum.runtime.job.socket.SocketState;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;

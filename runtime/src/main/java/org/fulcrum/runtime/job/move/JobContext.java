@@ -16,6 +16,7 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.caller.Pumps;
+import org.fulcrum.runtime.job.copy.ConnectionResets;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.job.copy.KeptFiles;
 import org.fulcrum.runtime.job.examination.ProvenDirectories;
@@ -97,6 +98,10 @@ public record JobContext(
 
     FrozenCopy copyOf(MoveRecord record) {
         return new FrozenCopy(settings.runDirectory().resolve("frozen-jobs").resolve(record.moveId()));
+    }
+
+    ConnectionResets resetsOf(MoveRecord record) {
+        return new ConnectionResets(record.job(), copyOf(record), () -> agentOf(record.user(), 0));
     }
 
     JobMailboxes mailboxesOf(MoveRecord record) {

@@ -28,6 +28,7 @@ import org.fulcrum.runtime.job.copy.InPlace;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.holding.CallerStreams;
 import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -230,8 +231,11 @@ public final class JobMove {
         fileBytes = found.fileBytes(false);
         if (!isInPlace) {
             removeOriginals = found.systemV()::removeOwn;
-            new ConnectionResets(context, handover.record())
-                    .abort(found.inventory().outsideConnections());
+            context.resetsOf(handover.record())
+                    .abort(
+                            found.inventory().outsideConnections(),
+                            context.networkOf(job).flatMap(PartNetwork::exitPid).stream()
+                                    .toList());
         }
     }
 

@@ -31,7 +31,7 @@ record JobParticipants(List<JobParticipant> all) {
                 new NetworkSteps(context, move, batchSystem),
                 new ContainerSteps(),
                 new JobProtection(context, move),
-                new ConnectionResets(context, move)));
+                context.resetsOf(move)));
     }
 
     void run(Phase phase) throws IOException {

@@ -23,6 +23,7 @@ import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.FileTarget;
 import org.fulcrum.runtime.job.examination.JobExaminer;
 import org.fulcrum.runtime.job.examination.MemoryNeed;
+import org.fulcrum.runtime.job.examination.QuietMoment;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.Agent;

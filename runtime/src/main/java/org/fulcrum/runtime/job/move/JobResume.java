@@ -24,6 +24,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.copy.ConnectionResets;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.job.increment.PageFileReader;

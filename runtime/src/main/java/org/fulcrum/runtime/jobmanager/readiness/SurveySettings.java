@@ -3,7 +3,7 @@ package org.fulcrum.runtime.jobmanager.readiness;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.input.PeerList;
+import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.member.config.NodeConfig;
 import org.fulcrum.runtime.member.config.SlurmRules;
 

@@ -205,7 +205,15 @@ class ApptainerTest extends ProtectedJobLab {
             } else {
                 job.travel();
             }
-            assertEquals(0, job.finish().status(), () -> job.text("errors"));
+            job.resume();
+            Waits.until(
+                    "the job ends",
+                    ScriptJob.TIMEOUT,
+                    () -> row(job).get("state").getAsString().equals("ended"),
+                    () -> job.text("out")
+                            + lab.exec(job.home(), "ps", "-Lu", "nobody", "-o", "pid,ppid,stat,wchan:24,comm")
+                                    .text());
+            assertEquals(0, job.callerResult().status(), () -> job.text("errors"));
             assertFalse(job.text("errors").contains("errno"), () -> job.text("errors"));
             assertEquals("right\nright", job.text("out"));
         }

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.holding;
+package org.fulcrum.runtime.job.socket;
 
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET6;
@@ -19,6 +19,7 @@ import static org.fulcrum.runtime.abi.SocketFlags.IP_TOS;
 import static org.fulcrum.runtime.abi.SocketFlags.IP_TTL;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_BROADCAST;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_DOMAIN;
@@ -59,7 +60,6 @@ public record SocketKind(
         @Numbered(1) int domain,
         @Numbered(2) int type,
         @Numbered(3) List<Option> options) {
-    static final int SOL_NETLINK = 270;
 
     private static final int OPTION_BYTES = 16;
     private static final Map<Integer, List<Integer>> OPTIONS_BY_LEVEL = Map.of(
@@ -92,7 +92,7 @@ public record SocketKind(
             @Numbered(2) int name,
             @Numbered(3) byte[] value) {}
 
-    static SocketKind read(int fd) {
+    public static SocketKind read(int fd) {
         List<Option> options = new ArrayList<>();
         addOptions(fd, OPTIONS_BY_LEVEL, options);
         if (isUdp(fd)) {
@@ -113,18 +113,18 @@ public record SocketKind(
         }));
     }
 
-    static boolean isTcp(int fd) {
+    public static boolean isTcp(int fd) {
         return Descriptors.option(fd, SO_PROTOCOL) == IPPROTO_TCP && Descriptors.option(fd, SO_TYPE) == SOCK_STREAM;
     }
 
-    static boolean isUdp(int fd) {
+    public static boolean isUdp(int fd) {
         return Descriptors.option(fd, SO_PROTOCOL) == IPPROTO_UDP
                 && Descriptors.option(fd, SO_TYPE) == SOCK_DGRAM
                 && List.of(AF_INET, AF_INET6).contains(Descriptors.option(fd, SO_DOMAIN));
     }
 
     /** Sets the options. TCP adapts the sizes of its buffers itself, and the kernel doubles a given size. */
-    void apply(int fd) {
+    public void apply(int fd) {
         for (Option option : options) {
             if (option.level != SOL_SOCKET || option.name != SO_SNDBUF && option.name != SO_RCVBUF) {
                 RUNTIME.call(Nr.SETSOCKOPT, fd, option.level, option.name, option.value, option.value.length);

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.holding;
+package org.fulcrum.runtime.job.socket;
 
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
@@ -39,7 +39,7 @@ public record OutsideConnection(List<Holder> holders, String link, OutsidePeer p
             return true;
         }
         return FileCalls.number(fd, FIONREAD) == 0
-                && TcpBacklog.isAcknowledged(fd)
+                && SocketState.isAcknowledged(fd)
                 && (peer instanceof OutsidePeer.Tcp ? TcpActivity.of(fd).isQuiet(this::mayBeAwaited) : !mayBeAwaited());
     }
 

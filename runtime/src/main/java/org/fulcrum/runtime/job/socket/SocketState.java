@@ -1,7 +1,8 @@
-package org.fulcrum.runtime.job.holding;
+package org.fulcrum.runtime.job.socket;
 
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+import static org.fulcrum.runtime.abi.SocketFlags.SIOCOUTQ;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DIAG_BY_FAMILY;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE_WAIT;
@@ -18,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.network.NetworkNamespace;
 import org.fulcrum.runtime.linux.network.TcpRepair;
@@ -34,7 +35,7 @@ import org.fulcrum.runtime.linux.network.TcpTable;
  * @param waiting for a listener, the number of connections that are not accepted yet
  * @param file for a Unix socket with a path, its {@link FileStatus#socketKey}; else empty
  */
-record SocketState(int state, String key, String peer, int shutdown, int waiting, int backlog, String file) {
+public record SocketState(int state, String key, String peer, int shutdown, int waiting, int backlog, String file) {
     private static final int ANSWER_BYTES = 256;
     private static final int SHOW_FILE_PEER_AND_QUEUES = 0x2 | 0x4 | 0x10;
     private static final int REQUEST_BYTES = 40;
@@ -45,10 +46,10 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
     private static final int SHUTDOWN = 6;
     private static final int WRITING = 2;
 
-    /** Asks the kernel about a Unix socket (sock_diag(7)). */
-    static SocketState ofUnix(long inode, HoldingReader job) throws Unmovable {
+    /** Asks the kernel about a Unix socket through a socket of sock_diag(7). Returns empty if that finds none. */
+    public static Optional<SocketState> ofUnix(long inode, int link) {
         ByteBuffer answer = struct(ANSWER_BYTES);
-        int link = job.diagnosis();
+
         ByteBuffer request = ints(
                 REQUEST_BYTES,
                 SOCK_DIAG_BY_FAMILY | 1 << 16,
@@ -63,8 +64,7 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
         RUNTIME.require("sock_diag", Nr.WRITE, link, request, REQUEST_BYTES);
         RUNTIME.require("sock_diag", Nr.READ, link, answer, ANSWER_BYTES);
         if (answer.getShort(4) != SOCK_DIAG_BY_FAMILY) {
-            throw new Unmovable(
-                    Obstacle.OUTSIDER, "belongs to another network namespace, or the kernel lacks unix_diag");
+            return Optional.empty();
         }
         Map<Integer, Integer> places = new HashMap<>();
         for (int at = FIRST_ATTRIBUTE; at < answer.getInt(0); at += (answer.getChar(at) + 3) & ~3) {
@@ -74,17 +74,17 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
         int peer = answer.getInt(places.getOrDefault(PEER, zeros));
         int queues = places.getOrDefault(QUEUES, zeros);
         int file = places.getOrDefault(FILE, zeros);
-        return new SocketState(
+        return Optional.of(new SocketState(
                 answer.get(18),
                 Long.toString(inode),
                 peer == 0 ? "" : Integer.toUnsignedString(peer),
                 answer.get(places.getOrDefault(SHUTDOWN, zeros)),
                 answer.getInt(queues),
                 answer.getInt(queues + 4),
-                places.containsKey(FILE) ? answer.getInt(file + 4) + ":" + answer.getInt(file) : "");
+                places.containsKey(FILE) ? answer.getInt(file + 4) + ":" + answer.getInt(file) : ""));
     }
 
-    static SocketState ofTcp(int fd) {
+    public static SocketState ofTcp(int fd) {
         ByteBuffer info = struct(ANSWER_BYTES);
         RUNTIME.require("TCP_INFO", Nr.GETSOCKOPT, fd, IPPROTO_TCP, TCP_INFO, info, ints(ANSWER_BYTES));
         String own = endpoint(address(fd, Nr.GETSOCKNAME));
@@ -104,7 +104,7 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
      * Returns how many bytes the other end of a connection within the job has not sent yet, if its last process has
      * closed it. The kernel keeps such an end until it has sent them.
      */
-    static OptionalInt unsentOfClosedPeer(int fd, NetworkNamespace network) {
+    public static OptionalInt unsentOfClosedPeer(int fd, NetworkNamespace network) {
         byte[] own = address(fd, Nr.GETSOCKNAME);
         byte[] peer = address(fd, Nr.GETPEERNAME);
         if (peer.length == 0
@@ -124,20 +124,20 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
     }
 
     /** Returns whether the peer of a TCP socket has closed or reset its end, and expects nothing more. */
-    static boolean hasEnded(int fd) {
+    public static boolean hasEnded(int fd) {
         int state = ofTcp(fd).state;
         return state == TCP_CLOSE
                 || state == TCP_CLOSE_WAIT
-                        && TcpBacklog.isAcknowledged(fd)
+                        && isAcknowledged(fd)
                         && !TcpActivity.of(fd).mayUpload();
     }
 
-    static int port(byte[] address) {
+    public static int port(byte[] address) {
         return ByteBuffer.wrap(address).getChar(2);
     }
 
     /** Returns the struct sockaddr of getsockname(2) or getpeername(2); empty if there is none. */
-    static byte[] address(int fd, int nr) {
+    public static byte[] address(int fd, int nr) {
         ByteBuffer address = struct(ANSWER_BYTES);
         ByteBuffer length = ints(ANSWER_BYTES);
         boolean exists = RUNTIME.call(nr, fd, address, length) == 0
@@ -146,11 +146,15 @@ record SocketState(int state, String key, String peer, int shutdown, int waiting
     }
 
     /** Returns the path in the address of a Unix socket; empty for an abstract address. */
-    static String path(int fd, int nr) {
+    public static String path(int fd, int nr) {
         return SystemCalls.text(ByteBuffer.wrap(address(fd, nr)), Short.BYTES);
     }
 
     private static String endpoint(byte[] address) {
         return address.length == 0 ? "" : TcpRepair.hostOf(address).getHostAddress() + ":" + port(address);
+    }
+
+    public static boolean isAcknowledged(int sender) {
+        return FileCalls.number(sender, SIOCOUTQ) == 0;
     }
 }

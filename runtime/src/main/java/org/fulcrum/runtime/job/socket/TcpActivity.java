@@ -1,7 +1,8 @@
-package org.fulcrum.runtime.job.holding;
+package org.fulcrum.runtime.job.socket;
 
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_INFO;
+import static org.fulcrum.runtime.abi.SocketFlags.TCP_QUICKACK;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
@@ -28,7 +29,6 @@ record TcpActivity(long sentMillis, long receivedMillis, boolean repliesQuickly)
     private static final int INFO_BYTES = 56;
     private static final int LAST_SENT = 44;
     private static final int LAST_RECEIVED = 52;
-    private static final int TCP_QUICKACK = 12;
 
     static TcpActivity of(int fd) {
         ByteBuffer info = struct(INFO_BYTES);

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.holding;
+package org.fulcrum.runtime.job.socket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

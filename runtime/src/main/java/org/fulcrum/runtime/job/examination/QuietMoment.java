@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.move;
+package org.fulcrum.runtime.job.examination;
 
 import java.time.Duration;
 import java.util.List;
@@ -8,13 +8,12 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.ResetRules;
-import org.fulcrum.runtime.job.examination.JobInventory;
-import org.fulcrum.runtime.job.holding.OutsideConnection;
+import org.fulcrum.runtime.job.socket.OutsideConnection;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.steps.MoveProgress;
 
 /** Lets a freeze wait until the job's outside connections are quiet. All waits of one move share one timeout. */
-final class QuietMoment {
+public final class QuietMoment {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private List<OutsideConnection> connections = List.of();
@@ -22,12 +21,12 @@ final class QuietMoment {
     private Duration waited = Duration.ZERO;
 
     /** Takes the connections of the latest examination. */
-    void follow(JobInventory inventory) {
+    public void follow(JobInventory inventory) {
         connections = inventory.outsideConnections();
         occasion = inventory.scope().resets().occasion();
     }
 
-    void await(MoveProgress progress) throws JobRefused, MoveFailed {
+    public void await(MoveProgress progress) throws JobRefused, MoveFailed {
         Optional<OutsideConnection> busy = firstBusy();
         while (busy.isPresent() && waited.compareTo(occasion.timeout()) < 0) {
             long start = System.nanoTime();

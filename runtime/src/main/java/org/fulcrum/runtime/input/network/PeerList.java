@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.input;
+package org.fulcrum.runtime.input.network;
 
 import java.math.BigInteger;
 import java.net.InetAddress;

@@ -1,42 +1,40 @@
-package org.fulcrum.runtime.job.move;
+package org.fulcrum.runtime.job.copy;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.job.ErrorOutput;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.OutsidePeer;
-import org.fulcrum.runtime.job.copy.FrozenCopy;
-import org.fulcrum.runtime.job.holding.OutsideConnection;
-import org.fulcrum.runtime.job.network.PartNetwork;
+import org.fulcrum.runtime.job.socket.OutsideConnection;
 import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.work.SystemWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Ends the outside connections of a job that leaves, and names them in the standard error of the copy that resumes. */
-record ConnectionResets(JobContext context, MoveRecord move) implements JobParticipant {
+public record ConnectionResets(Job job, FrozenCopy copy, Supplier<UserAgent> agents) implements JobParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionResets.class);
 
     /** Follows the commit at once, so that a server has freed its licence when the job asks again. */
-    void abort(List<OutsideConnection> connections) throws IOException {
-        List<Integer> relays = context.networkOf(move.job()).flatMap(PartNetwork::exitPid).stream()
-                .toList();
-        context.copyOf(move)
-                .storeResets(connections.stream()
-                        .filter(connection -> connection.peer() instanceof OutsidePeer.Tcp)
-                        .map(connection -> new FrozenCopy.Reset(
-                                ProcessId.of(connection.holders().getFirst().pid()),
-                                connection.peer().word()))
-                        .toList());
+    public void abort(List<OutsideConnection> connections, List<Integer> relays) throws IOException {
+        copy.storeResets(connections.stream()
+                .filter(connection -> connection.peer() instanceof OutsidePeer.Tcp)
+                .map(connection -> new FrozenCopy.Reset(
+                        ProcessId.of(connection.holders().getFirst().pid()),
+                        connection.peer().word()))
+                .toList());
         connections.forEach(connection -> connection.abort(relays));
     }
 
-    static String describe(FrozenCopy.Reset reset) {
+    public static String describe(FrozenCopy.Reset reset) {
         return "the connection to " + PlainText.ofBytes(reset.peer())
                 + " was reset, because the job was migrated, stored or restarted";
     }
@@ -53,15 +51,17 @@ record ConnectionResets(JobContext context, MoveRecord move) implements JobParti
 
     /** The first process of a further part has no output, but its launcher forwards that of the ranks. */
     private void report() throws IOException {
-        context.copyOf(move).resets().stream()
+        copy.resets().stream()
                 .collect(Collectors.groupingBy(
-                        reset -> move.job().position() == 0 ? move.firstProcess() : reset.holder(),
+                        reset -> job.position() == 0
+                                ? new ProcessId(job.firstPid(), job.firstStartTicks())
+                                : reset.holder(),
                         Collectors.mapping(
                                 reset -> "fulcrum: " + describe(reset) + "\n", Collectors.toCollection(TreeSet::new))))
                 .forEach((process, lines) -> {
-                    ErrorOutput errors = new ErrorOutput(context.agentOf(move.user(), 0), process);
+                    ErrorOutput errors = new ErrorOutput(agents.get(), process);
                     if (errors.isFull()) { // its reader may be frozen with the job
-                        SystemWork.INSTANCE.start("notice for " + move.job().id(), () -> write(errors, lines));
+                        SystemWork.INSTANCE.start("notice for " + job.id(), () -> write(errors, lines));
                     } else {
                         write(errors, lines);
                     }
@@ -75,7 +75,7 @@ record ConnectionResets(JobContext context, MoveRecord move) implements JobParti
             LOG.warn(
                     LogEvent.FILE_ERROR,
                     "cannot name the resets in the output of job {}: {}",
-                    move.job().label(),
+                    job.label(),
                     e.getMessage());
         }
     }

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.input;
+package org.fulcrum.runtime.input.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,0 +1,5 @@
+/** Parses lists of hosts and ports. */
+@NullMarked
+package org.fulcrum.runtime.input.network;
+
+import org.jspecify.annotations.NullMarked;
