@@ -23,7 +23,9 @@ import org.fulcrum.lab.LabNode;
  */
 final class ChaosJob {
     private static final int STATUS = 7;
-    private static final int UID = 61_000;
+
+    /** The user nobody. Apptainer needs an account. */
+    private static final int UID = 65_534;
 
     /**
      * The caller stores the status of the job's first process, or of its stub. $1 is the job's command, and $2 has

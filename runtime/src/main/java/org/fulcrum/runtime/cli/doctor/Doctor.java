@@ -55,8 +55,10 @@ public final class Doctor {
         new RightsCheck(Path.of("/proc/sys"), results).run(pid);
         new MemoryCheck(results).run(pid, status.isPresent());
         config.filter(valid -> !valid.observer()).ifPresent(valid -> new SlurmCheck(valid, results).run());
-        config.filter(valid -> !valid.observer() && RightsCheck.isRoot(pid))
-                .ifPresent(valid -> new JobNetworkCheck(valid, results).run(pid));
+        config.filter(valid -> !valid.observer() && RightsCheck.isRoot(pid)).ifPresent(valid -> {
+            new JobNetworkCheck(valid, results).run(pid);
+            new ContainerCheck(valid, results).run();
+        });
         config.ifPresent(valid -> checkNode(valid, status));
     }
 

@@ -20,7 +20,7 @@ import org.fulcrum.runtime.platform.JobUser;
 /** Checks whether a node of root can have parts of jobs with a job network. */
 record JobNetworkCheck(NodeConfig config, Consumer<Diagnosis> results) {
     private static final String CHECK = "job-network";
-    private static final JobUser NOBODY = new JobUser(65_534, 65_534, List.of());
+    static final JobUser NOBODY = new JobUser(65_534, 65_534, List.of());
 
     /** The further capabilities that the runtime needs, with their bits. */
     private static final Map<String, Integer> CAPABILITIES =

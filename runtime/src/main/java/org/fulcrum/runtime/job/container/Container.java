@@ -14,7 +14,8 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param entries the contents of the container's own file systems in memory
  * @param files the files that the job has opened through these mounts
  * @param image one element for a container of Apptainer
- * @param userNamespaceOf the first member of another container whose user namespace this one shares; else 0
+ * @param userNamespaceOf the first member of the container whose user namespace some members join, perhaps of this one;
+ *     else 0
  * @param hasOwnIpc whether it has an IPC namespace, which is empty
  */
 public record Container(

@@ -35,12 +35,14 @@ public record ContainerImage(
      * @param options those for the owner of the files, each after a comma
      * @param offset the start of the SquashFS in the file, in bytes
      * @param fingerprint see {@link ImageFingerprint}
+     * @param libraryPath its LD_LIBRARY_PATH
      */
     public record Server(
             @Numbered(1) String program,
             @Numbered(2) String options,
             @Numbered(3) long offset,
-            @Numbered(4) String fingerprint) {}
+            @Numbered(4) String fingerprint,
+            @Numbered(5) String libraryPath) {}
 
     /** A regular file, with its path in the container. */
     public record Version(

@@ -111,6 +111,7 @@ public final class Containers {
                     && !FileStatus.isSameFile("ns/mnt", pid, scope.mountModel())) {
                 container = enteredBy(pid, parent).orElse(null);
             }
+            require(container != null || !isStarter(parent), "its mounts were not found");
             if (container != null) {
                 container.members().add(new Container.Member(kinship.pid(), PidNamespace.innerId(pid)));
                 byPid.put(pid, container);

@@ -9,6 +9,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -68,6 +69,10 @@ public final class ImageServers {
                     starter.pid(),
                     "uses the image " + PlainText.ofBytes(path) + ", which has changed since the container started");
         }
+        if (server.flatMap(pid -> ProcFs.text(pid, "maps")).orElse("").contains("/libfuse.so.2")) {
+            throw RunningStarter.refusal(
+                    starter.pid(), "uses a squashfuse with libfuse 2, which cannot take over a mount");
+        }
         return new ContainerImage.Server(
                 server.map(pid ->
                                 FileCalls.link(RUNTIME, "/proc/" + pid + "/exe").replaceFirst(" \\(deleted\\)$", ""))
@@ -77,7 +82,8 @@ public final class ImageServers {
                         .map(option -> "," + option)
                         .collect(Collectors.joining()),
                 offset,
-                ImageFingerprint.of(image));
+                ImageFingerprint.of(image),
+                server.map(ProcFs::environment).orElse(Map.of()).getOrDefault("LD_LIBRARY_PATH", ""));
     }
 
     private static boolean isOlder(int image, int pid, long toleranceMillis) {

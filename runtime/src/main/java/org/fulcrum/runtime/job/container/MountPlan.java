@@ -188,6 +188,15 @@ public final class MountPlan {
                 .collect(Collectors.joining(","));
     }
 
+    /** Returns the paths of the job that the container binds. */
+    public List<String> sources() {
+        return mounts.stream()
+                .filter(mount ->
+                        mount.kind() == Container.Kind.BIND && !mount.source().isEmpty())
+                .map(Container.Mount::source)
+                .toList();
+    }
+
     /** Returns the options for the tmpfs of Apptainer's session. */
     public String sessionOptions() {
         return sessionOptions;

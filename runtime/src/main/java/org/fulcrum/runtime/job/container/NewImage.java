@@ -84,6 +84,9 @@ public record NewImage(ContainerImage image, Agent first) {
                                 Integer.toUnsignedString(container.gid())));
         try (DescriptorPool pool = new DescriptorPool()) {
             server.execute(List.of(
+                    "/usr/bin/env",
+                    "-i",
+                    "LD_LIBRARY_PATH=" + wanted.libraryPath(),
                     program,
                     "-f",
                     "-o",

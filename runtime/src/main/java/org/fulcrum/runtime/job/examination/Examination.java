@@ -54,9 +54,7 @@ public record Examination(
 
     /** Returns whether the image of the job may have parts that release 0.3 cannot read. */
     public boolean needsImageAdditions() {
-        return inventory.containers().stream()
-                        .anyMatch(found ->
-                                found.starter().isPresent() || found.hasOwnIpc() || found.userNamespaceOf() != 0)
+        return containers.stream().anyMatch(ContainerFiles::needsImageAdditions)
                 || inventory.openFiles().stream()
                         .anyMatch(file ->
                                 file.content() instanceof BrokenConnection || file.content() instanceof DatagramClient);

@@ -9,9 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.job.scratch.NameSearch;
@@ -52,6 +55,7 @@ final class JobScratch {
     ScratchListing list(JobInventory inventory, long sinceMillis) {
         Map<FileStatus, String> used = new HashMap<>();
         inventory.files().forEach(file -> used.putIfAbsent(file.status(), file.path()));
+        addBindSources(inventory, used);
         ScratchListing listing = new ScratchListing(agent, used, sinceMillis, () -> claims(inventory));
         inventory.scope().scratchDirectories().forEach(directory -> listing.add(directory, directory));
         JobFindings findings = inventory.findings();
@@ -83,6 +87,29 @@ final class JobScratch {
         }
         findSharedEntries(listing.entries(), inventory);
         return listing;
+    }
+
+    /**
+     * A container needs the scratch files that it binds, however old they are. A setuid starter may bind more than its
+     * user can.
+     */
+    private void addBindSources(JobInventory inventory, Map<FileStatus, String> used) {
+        for (Containers.Found container : inventory.containers()) {
+            for (String source : container.plan().sources()) {
+                if (inventory.scope().isScratch(FileCalls.parent(source))) {
+                    FileStatus.of(agent, source).ifPresent(status -> used.putIfAbsent(status, source));
+                }
+                if (!container.hasOwnUsers() && agent.call(Nr.ACCESS, source, 0) != 0) {
+                    inventory
+                            .findings()
+                            .block(
+                                    ObstacleKind.NAMESPACE,
+                                    container.firstPid(),
+                                    "its container binds " + source
+                                            + ", which the job's user cannot reach; wait for its end");
+                }
+            }
+        }
     }
 
     private boolean isNew(String path, long sinceMillis) {

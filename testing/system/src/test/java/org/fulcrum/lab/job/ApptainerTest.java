@@ -146,10 +146,18 @@ class ApptainerTest extends ProtectedJobLab {
             signal(job, "CONT", "squashfuse_ll");
             lab.exec("n2", "mount", "--bind", "/etc/passwd", "/dev/fuse").requireSuccess();
             String withoutDevice = job.explain("n2").text();
+            String diagnosis = lab.exec(
+                            "n2",
+                            "sh",
+                            "-c",
+                            Apptainer.SETUP + "fulcrum doctor --config "
+                                    + lab.stateDirectory().resolve("n2/node.properties"))
+                    .text();
             lab.exec("n2", "umount", "/dev/fuse").requireSuccess();
 
             assertContains("the FUSE server of Apptainer", silent);
             assertContains("cannot open /dev/fuse", withoutDevice);
+            assertContains("/dev/fuse", diagnosis);
             assertSameView(job, "n1");
         }
     }

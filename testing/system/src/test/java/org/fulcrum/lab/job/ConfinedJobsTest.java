@@ -211,4 +211,17 @@ class ConfinedJobsTest {
             assertEquals("n2", job.text("out"));
         }
     }
+
+    @Test
+    void orphanStaysInItsContainerAndFindsAnOldFileThatIsBound() throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "echo old >/tmp/old$((6 * 7)); sleep 3; exec $JOB >out 2>&1",
+                BWRAP + "--bind /tmp/old$((6 * 7)) /tmp/file sh -c '( (" + ScriptJob.PAUSE
+                        + "id -un; cat /tmp/file) & ) | cat'; exit $?")) {
+            job.travel();
+            job.finish().requireSuccess();
+            assertEquals("nobody\nold", job.text("out"));
+        }
+    }
 }
