@@ -56,8 +56,12 @@ class SlurmSurveyTest extends SlurmSite {
     private static final List<Sample> SAMPLES = List.of(
             new Sample("two nodes", "no no no", "no job network", "-N 2", WAIT),
             Sample.blocked("running srun", "has a running srun", "srun sh -c '" + WAIT + "'"),
-            Sample.blocked("connection", "is a connection from", "exec 5<>/dev/tcp/127.0.0.1/7911; " + WAIT),
-            Sample.blocked("UDP", "descriptor 5", "exec 5<>/dev/udp/127.0.0.1/7911; " + WAIT),
+            new Sample(
+                    "connection",
+                    "no no yes",
+                    "FULCRUM_RESET=127.0.0.1:7911",
+                    "",
+                    "exec 5<>/dev/tcp/127.0.0.1/7911; " + WAIT),
             Sample.blocked("local file", "exists only on this node", "exec 5>" + DISK + "/$$; " + WAIT),
             Sample.blocked("local TMPDIR", "its TMPDIR", "export TMPDIR=" + DISK + "; " + WAIT),
             Sample.blocked(
@@ -76,7 +80,7 @@ class SlurmSurveyTest extends SlurmSite {
                             "f = ctypes.c_uint64(0x7fff000000000006); c.prctl(38, 1, 0, 0, 0); assert c.prctl(22, 2, (ctypes.c_uint64 * 2)(1, ctypes.addressof(f))) == 0")),
             Sample.blocked(
                     "netlink",
-                    "is no socket of Unix, TCP or UDP",
+                    "is a netlink socket",
                     python("s = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW); s.bind((0, 1))")),
             Sample.blocked(
                     "native AIO",
@@ -88,6 +92,7 @@ class SlurmSurveyTest extends SlurmSite {
             new Sample("between steps", "yes yes no", "", "", "srun true; " + WAIT),
             new Sample("array task", "yes yes yes", "", "--array 3", WAIT),
             Sample.movable("plain", WAIT),
+            Sample.movable("UDP", "exec 5<>/dev/udp/127.0.0.1/7911; " + WAIT),
             Sample.movable("pipeline", "(echo unread; " + WAIT + ") | sleep 900"),
             Sample.movable("orphan", "(setsid sleep 900 &); " + WAIT),
             Sample.movable("scratch file", "exec 5>/tmp/own$$; " + WAIT),
