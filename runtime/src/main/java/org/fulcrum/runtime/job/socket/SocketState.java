@@ -33,7 +33,7 @@ import org.fulcrum.runtime.linux.network.TcpTable;
  * @param peer key of the other end; empty if that end is closed or not accepted yet
  * @param shutdown 1 if reading is shut down, plus 2 if writing is
  * @param waiting for a listener, the number of connections that are not accepted yet
- * @param file for a Unix socket with a path, its {@link FileStatus#socketKey}; else empty
+ * @param file for a Unix socket with a path, its {@code FileStatus.socketKey}; else empty
  */
 public record SocketState(int state, String key, String peer, int shutdown, int waiting, int backlog, String file) {
     private static final int ANSWER_BYTES = 256;
