@@ -18,6 +18,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.holding.BrokenConnection;
+import org.fulcrum.runtime.job.holding.DatagramClient;
 import org.fulcrum.runtime.job.holding.DirectoryListing;
 import org.fulcrum.runtime.job.holding.EventCounter;
 import org.fulcrum.runtime.job.holding.EventPoll;
@@ -99,6 +101,14 @@ class JobImageTest {
                         UnconnectedSocket.class,
                         "s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('127.0.0.1', 0)); at = s.getsockname()",
                         "s.sendto(b'a', at) and s.recv(9) == b'a'"),
+                new Case(
+                        DatagramClient.class,
+                        "s, c = (socket.socket(type=socket.SOCK_DGRAM) for _ in 'sc'); s.bind(('127.0.0.1', 0)); c.connect(s.getsockname())",
+                        "c.send(b'a') and s.recv(9) == b'a'"),
+                new Case(
+                        BrokenConnection.class,
+                        "a, b = socket.socketpair(); a.send(b'a'); b.send(b'b'); b.close()",
+                        "a.recv(1) == b'b' and a.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) == 104"),
                 new Case(
                         EventCounter.class,
                         "e = os.eventfd(2, os.EFD_SEMAPHORE)",
