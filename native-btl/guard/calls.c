@@ -96,31 +96,41 @@ static struct target *name_at(struct target *target, uint64_t directory, uint64_
 	return of_path(target, directory, address, AT_SYMLINK_NOFOLLOW);
 }
 
-/* Permission to write is not a write. */
-static unsigned use_of(uint64_t flags)
+static void before_content(struct target *file, int64_t from, int64_t to, unsigned use)
 {
-	if ((flags & O_TRUNC) != 0)
-		return USE_STREAM;
-	if ((flags & (O_ACCMODE | O_APPEND)) == O_RDWR)
-		return USE_UPDATE | ((flags & O_EXCL) == 0 ? USE_SHAREABLE : 0);
-	return USE_STREAM | ((flags & O_APPEND) != 0 ? USE_SHAREABLE : 0);
+	changes->prepare(&(struct change){.kind = CHANGE_CONTENT, .flags = use, .from = from, .to = to}, file, NULL);
+}
+
+static void before_creation(struct target *name, bool is_directory)
+{
+	changes->prepare(&(struct change){.kind = CHANGE_CREATION, .is_directory = is_directory}, name, NULL);
+}
+
+static void before_link(struct target *file, struct target *name)
+{
+	changes->prepare(&(struct change){.kind = CHANGE_LINK}, file, name);
+}
+
+static void before_removal(struct target *name, bool is_directory)
+{
+	changes->prepare(&(struct change){.kind = CHANGE_REMOVAL, .is_directory = is_directory}, name, NULL);
+}
+
+static void before_rename(struct target *from, struct target *to, unsigned flags)
+{
+	changes->prepare(&(struct change){.kind = CHANGE_RENAME, .flags = flags}, from, to);
 }
 
 static void prepare_open(uint64_t directory, uint64_t address, uint64_t flags)
 {
-	bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL), writes = (flags & O_ACCMODE) != O_RDONLY;
+	bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
 
 	if ((flags & O_PATH) != 0 || (flags & O_TMPFILE) == O_TMPFILE || (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == 0)
 		return;
 	first.is_pipe = false;
 	of_path(&first, directory, address, is_exclusive || (flags & O_NOFOLLOW) != 0 ? AT_SYMLINK_NOFOLLOW : 0);
 	tracer_note_open((pid_t)call->pid, first.is_pipe);
-	if ((flags & O_CREAT) != 0)
-		before_creation(&first, false, use_of(flags));
-	/* The log must have all bytes that write(2) can reach, because that call does not wait. */
-	if (!is_exclusive && S_ISREG(first.status.st_mode) && (writes || (flags & O_TRUNC) != 0))
-		before_content(&first, 0, (flags & (O_APPEND | O_TRUNC)) == O_APPEND ? 0 : TO_THE_END,
-			       use_of(flags) | ((flags & O_TRUNC) != 0 ? USE_WRITE : 0));
+	changes->prepare(&(struct change){.kind = CHANGE_OPEN, .flags = (unsigned)flags}, &first, NULL);
 }
 
 static bool is_read_only(pid_t tid, int fd)
@@ -140,7 +150,7 @@ static bool find_written(pid_t tid, int fd)
 
 static void prepare_range(uint64_t fd, uint64_t from, uint64_t bytes)
 {
-	if (!before_covered_content((pid_t)call->pid, (int)fd, (int64_t)from, USE_WRITE) && find_written((pid_t)call->pid, (int)fd))
+	if (!changes->covers((pid_t)call->pid, (int)fd, (int64_t)from, USE_WRITE) && find_written((pid_t)call->pid, (int)fd))
 		before_content(&first, (int64_t)from, bytes > TO_THE_END - (from & TO_THE_END) ? TO_THE_END : (int64_t)(from + bytes),
 			       USE_WRITE);
 }
@@ -167,7 +177,7 @@ static void prepare_seek(pid_t tid, int fd, int64_t offset, int whence)
 {
 	if (is_read_only(tid, fd))
 		seeks_note_read_only(tid, call->data.instruction_pointer, caller_still_waits);
-	else if (!before_covered_content(tid, fd, whence == SEEK_SET ? offset : 0, USE_STREAM))
+	else if (!changes->covers(tid, fd, whence == SEEK_SET ? offset : 0, USE_STREAM))
 		prepare_offset(tid, fd, offset, whence, false);
 }
 
@@ -198,7 +208,7 @@ static void prepare_socket(uint64_t address, uint64_t bytes)
 	read_memory(address, &name, bytes < sizeof(name.socket) ? bytes : sizeof(name.socket));
 	if (name.socket.sun_family == AF_UNIX && *name.socket.sun_path != '\0') {
 		target_of_path(&first, (pid_t)call->pid, AT_FDCWD, name.socket.sun_path, false);
-		before_creation(&first, false, 0);
+		before_creation(&first, false);
 	}
 }
 
@@ -227,17 +237,17 @@ static void prepare_status(uint64_t directory, uint64_t address, uint64_t flags)
 {
 	if (address != 0)
 		before_content(of_path(&first, directory, address, flags), 0, 0, USE_WRITE);
-	else if (!before_covered_content((pid_t)call->pid, (int)directory, TO_THE_END, USE_WRITE))
+	else if (!changes->covers((pid_t)call->pid, (int)directory, TO_THE_END, USE_WRITE))
 		before_content(of_descriptor((pid_t)call->pid, (int)directory), 0, 0, USE_WRITE);
 }
 
-static void prepare_creation(const struct target *name, bool is_directory)
+static void prepare_creation(struct target *name, bool is_directory)
 {
 	if (is_directory && name->state >= TARGET_ABSENT && left_directory_take(name->path) && name->state == TARGET_PRESENT &&
 	    S_ISDIR(name->status.st_mode))
 		answer->flags = 0;
 	else
-		before_creation(name, is_directory, 0);
+		before_creation(name, is_directory);
 }
 
 /* A thread has only one tracer. The caller itself can be released only after its call, so it repeats the call. */
@@ -360,7 +370,7 @@ static void prepare_descriptor(pid_t pid, int fd)
 	if (find_written(pid, fd)) {
 		long long flags = descriptor_number(pid, fd, "flags:", 8), offset = descriptor_number(pid, fd, "pos:", 10);
 
-		before_content(&first, offset, (flags & O_APPEND) == 0 ? TO_THE_END : 0, use_of((uint64_t)flags) | (offset != 0 ? USE_STREAM : 0));
+		before_content(&first, offset, (flags & O_APPEND) == 0 ? TO_THE_END : 0, use_of_open((unsigned)flags) | (offset != 0 ? USE_STREAM : 0));
 	}
 }
 

@@ -11,6 +11,7 @@
 #include <sys/sendfile.h>
 #include <unistd.h>
 
+#include "caches.h"
 #include "clones.h"
 #include "hard_links.h"
 #include "holders.h"
@@ -22,55 +23,33 @@
 
 enum { BLOCK_BYTES = 64 << 10 };
 
-static pid_t keeper;
+pthread_mutex_t changes_lock = PTHREAD_MUTEX_INITIALIZER;
+const struct change_handler *changes = &recording;
+
 static int64_t copy_limit, copied;
 
-bool changes_check(void)
+static bool check(void)
 {
-	bool is_undecided;
-
 	running_calls_update();
-	if (!undo_log_is_whole())
-		return false;
-	identify_new_files();
-	is_undecided = writers_check(keeper);
-	return new_names_settle() || is_undecided;
+	return undo_log_is_whole() && identity_check();
 }
 
 /* The earlier log counts until the commit of the checkpoint, so it must know the results of its last calls. */
-void changes_begin(pid_t keeper_pid, int64_t copy_limit_bytes)
+static void begin(const char *directory, const char *number, int64_t copy_limit_bytes)
 {
 	running_calls_clear();
-	changes_check();
-	running_calls_clear();
-	writers_clear();
-	new_names_clear();
-	known_files_clear();
-	keeper = keeper_pid;
+	check();
+	identity_clear();
+	caches_note_checkpoint();
 	copied = 0;
 	copy_limit = copy_limit_bytes;
-}
-
-static const char *name_of(const struct target *target)
-{
-	return strrchr(target->path, '/') + 1;
+	undo_log_begin(directory, number);
 }
 
 /* Returns whether a rollback will only remove a file, and needs neither its bytes nor its names. */
 static bool is_disposable(const struct file *file)
 {
 	return (file->facts & FILE_NEW) != 0 && !S_ISDIR(file->mode) && file->other_writes == 0;
-}
-
-/* Only the server knows what other nodes have done to a file that the job has not open. */
-static struct file *note_use(struct target *target, unsigned use)
-{
-	struct file *file = identify(target);
-
-	if (S_ISREG(file->mode) && (file->facts & FILE_OPEN) == 0)
-		target_refresh(target);
-	writers_note(file, target, use);
-	return file;
 }
 
 static void record_name(enum undo_kind kind, struct file *file, const char *path, const struct stat *status, const char *text)
@@ -147,28 +126,29 @@ static void before_nameless_content(const struct target *target, bool overwrites
 		undo_log_give_up("it changes %s, which has another name", target->path);
 }
 
-static bool has_blocks_from(const struct file *file, int64_t from)
+int64_t changes_covered_from(const struct file *file)
 {
-	return from >= file->old_size || from / BLOCK_BYTES >= file->complete;
+	if ((file->facts & FILE_NEW) != 0)
+		return 0;
+	return file->has_status ? MIN(file->old_size, file->complete * BLOCK_BYTES) : -1;
 }
 
-/* The entry of an earlier file with this inode number can have outlasted the open call only if that call created the file. */
-bool before_covered_content(pid_t tid, int fd, int64_t from, unsigned use)
+static bool is_covered(const struct file *file, int64_t from)
 {
-	const struct file *file;
-	char link[64];
+	return changes_covered_from(file) >= 0 && (from >= changes_covered_from(file) || (file->facts & FILE_NEW) != 0);
+}
 
-	snprintf(link, sizeof(link), "/proc/%d/fd/%d", (int)tid, fd);
-	file = undo_log_is_whole() ? known_file_behind(link) : NULL;
-	if (file == NULL || !writers_know(file, link, use))
-		return false;
-	if ((file->facts & FILE_NEW) == 0 && !(file->has_status && has_blocks_from(file, from)))
+static bool covers(pid_t tid, int fd, int64_t from, unsigned use)
+{
+	const struct file *file = undo_log_is_whole() ? writers_find_known(tid, fd, use) : NULL;
+
+	if (file == NULL || !is_covered(file, from))
 		return false;
 	writers_note_call(file->watch);
 	return true;
 }
 
-void before_content(struct target *target, int64_t from, int64_t to, unsigned use)
+static void before_content(struct target *target, int64_t from, int64_t to, unsigned use)
 {
 	mode_t mode = target->status.st_mode;
 	struct file *file;
@@ -180,7 +160,7 @@ void before_content(struct target *target, int64_t from, int64_t to, unsigned us
 	/* A call for which the user lacks the right changes nothing. */
 	if (target->status.st_uid != geteuid() && access(target->path, W_OK) != 0 && !identify(target)->has_status)
 		return;
-	file = note_use(target, use);
+	file = identify_for_call(target, use);
 	if ((file->facts & FILE_NEW) != 0 && !S_ISDIR(mode))
 		return;
 	if (!file->has_status) {
@@ -192,20 +172,12 @@ void before_content(struct target *target, int64_t from, int64_t to, unsigned us
 		if (S_ISDIR(mode))
 			new_names_need_records();
 	}
-	if (from < 0 || from >= to || has_blocks_from(file, from))
+	if (from < 0 || from >= to || !file->has_status || is_covered(file, from))
 		return;
 	if (blocks_for(to) < file->complete)
 		save_blocks(target, file, from / BLOCK_BYTES, blocks_for(to));
 	else
 		save_rest(target, file, from / BLOCK_BYTES);
-}
-
-static bool may_change_directory(const struct target *name)
-{
-	char directory[PATH_MAX];
-
-	snprintf(directory, sizeof(directory), "%.*s", (int)(name_of(name) - name->path), name->path);
-	return access(directory, W_OK | X_OK) == 0;
 }
 
 /* Another thread's removal of the file may still come first. */
@@ -216,22 +188,22 @@ static bool may_be_free(const struct target *name)
 	return name->state == TARGET_ABSENT || (file != NULL && (file->facts & FILE_REMOVING) != 0 && writers_has_calls(file));
 }
 
-void before_creation(const struct target *name, bool is_directory, unsigned use)
+static void before_creation(const struct target *name, bool is_directory, unsigned use)
 {
-	if (undo_log_is_whole() && may_be_free(name) && may_change_directory(name))
+	if (undo_log_is_whole() && may_be_free(name) && target_may_change_directory(name))
 		new_name_expect(name, is_directory, use);
 }
 
-void before_link(struct target *target, const struct target *name)
+static void before_link(struct target *target, const struct target *name)
 {
 	struct file *file;
 
 	if (target->state != TARGET_PRESENT)
 		return before_creation(name, false, 0);
 	if (!undo_log_is_whole() || name->state != TARGET_ABSENT || S_ISDIR(target->status.st_mode) ||
-	    target->status.st_dev != name->directory.st_dev || !may_change_directory(name))
+	    target->status.st_dev != name->directory.st_dev || !target_may_change_directory(name))
 		return;
-	file = note_use(target, 0);
+	file = identify_for_call(target, 0);
 	writers_note_path(file, name->path);
 	hard_link_note(target, name->path);
 	if (is_disposable(file))
@@ -266,7 +238,7 @@ static bool may_save_link(const struct file *file, const struct target *name)
 {
 	if (name->status.st_nlink > 1)
 		return file->has_status;
-	return !(file->has_status || (file->facts & FILE_NEW) != 0) || !holders_exist(keeper, file);
+	return !(file->has_status || (file->facts & FILE_NEW) != 0) || !(writers_has_further_part(file) || holders_exist(file));
 }
 
 static bool save_file(const struct file *file, const struct target *name, const char *place)
@@ -280,15 +252,15 @@ static bool save_file(const struct file *file, const struct target *name, const 
 	return S_ISREG(name->status.st_mode) ? copy_content(file, name, place) : mknod(place, name->status.st_mode, 0) == 0;
 }
 
-void before_removal(struct target *name, bool is_directory)
+static void before_removal(struct target *name, bool is_directory)
 {
 	const char *place;
 	struct file *file;
 
 	if (!undo_log_is_whole() || name->state != TARGET_PRESENT || S_ISDIR(name->status.st_mode) != is_directory ||
-	    !may_change_directory(name))
+	    !target_may_change_directory(name))
 		return;
-	file = note_use(name, is_directory || name->status.st_nlink == 1 ? USE_REMOVAL : 0);
+	file = identify_for_call(name, is_directory || name->status.st_nlink == 1 ? USE_REMOVAL : 0);
 	if (is_directory)
 		return record_name(UNDO_DIRECTORY, file, name->path, &name->status, "");
 	if (is_disposable(file))
@@ -312,7 +284,7 @@ static bool can_rename(const struct target *from, const struct target *to, unsig
 	bool replaces = to->status.st_mode != 0 && to->state != TARGET_ABSENT;
 
 	return from->state != TARGET_IGNORED && from->state != TARGET_ABSENT && from->status.st_mode != 0 &&
-	       to->state != TARGET_IGNORED && from->directory.st_dev == to->directory.st_dev && may_change_directory(from) &&
+	       to->state != TARGET_IGNORED && from->directory.st_dev == to->directory.st_dev && target_may_change_directory(from) &&
 	       (!replaces || ((flags & RENAME_NOREPLACE) == 0 && from->status.st_ino != to->status.st_ino));
 }
 
@@ -322,16 +294,16 @@ static void record_rename(struct target *from, const struct target *to)
 
 	if (S_ISDIR(from->status.st_mode))
 		identify_new_files(); /* while their paths are valid */
-	file = note_use(from, 0);
+	file = identify_for_call(from, 0);
 	writers_note_path(file, to->path);
 	/* An old file gets no further link, because gzip and xz refuse a file with two. */
 	if (!is_disposable(file))
 		record_name(UNDO_RENAMED, file, from->path, &from->status, to->path);
-	else if (may_change_directory(to) && (to->state == TARGET_ABSENT || !S_ISDIR(to->status.st_mode)))
+	else if (target_may_change_directory(to) && (to->state == TARGET_ABSENT || !S_ISDIR(to->status.st_mode)))
 		new_name_record(to);
 }
 
-void before_rename(struct target *from, struct target *to, unsigned flags)
+static void before_rename(struct target *from, struct target *to, unsigned flags)
 {
 	bool is_directory = S_ISDIR(from->status.st_mode);
 
@@ -349,3 +321,52 @@ void before_rename(struct target *from, struct target *to, unsigned flags)
 		record_rename(from, to);
 	}
 }
+
+/* Permission to write is not a write. */
+unsigned use_of_open(unsigned flags)
+{
+	if ((flags & O_TRUNC) != 0)
+		return USE_STREAM;
+	if ((flags & (O_ACCMODE | O_APPEND)) == O_RDWR)
+		return USE_UPDATE | ((flags & O_EXCL) == 0 ? USE_SHAREABLE : 0);
+	return USE_STREAM | ((flags & O_APPEND) != 0 ? USE_SHAREABLE : 0);
+}
+
+/* The log must have all bytes that write(2) can reach, because that call does not wait. */
+bool content_of_open(unsigned flags, const struct target *file, struct change *content)
+{
+	*content = (struct change){.kind = CHANGE_CONTENT,
+				   .flags = use_of_open(flags) | ((flags & O_TRUNC) != 0 ? USE_WRITE : 0),
+				   .to = (flags & (O_APPEND | O_TRUNC)) == O_APPEND ? 0 : TO_THE_END};
+	return (flags & (O_CREAT | O_EXCL)) != (O_CREAT | O_EXCL) && S_ISREG(file->status.st_mode) && (flags & (O_ACCMODE | O_TRUNC)) != 0;
+}
+
+static void prepare(const struct change *change, struct target *first, struct target *second)
+{
+	struct change content;
+
+	switch (change->kind) {
+	case CHANGE_OPEN:
+		if ((change->flags & O_CREAT) != 0)
+			before_creation(first, false, use_of_open(change->flags));
+		return content_of_open(change->flags, first, &content) ? prepare(&content, first, NULL) : (void)0;
+	case CHANGE_CONTENT:
+		return before_content(first, change->from, change->to, change->flags);
+	case CHANGE_CREATION:
+		return before_creation(first, change->is_directory, 0);
+	case CHANGE_LINK:
+		return before_link(first, second);
+	case CHANGE_REMOVAL:
+		before_removal(first, change->is_directory);
+		break;
+	case CHANGE_RENAME:
+		before_rename(first, second, change->flags);
+		if (second->state == TARGET_PRESENT)
+			caches_note_change(second->path);
+		break;
+	}
+	if (first->state == TARGET_PRESENT)
+		caches_note_change(first->path);
+}
+
+const struct change_handler recording = {undo_log_is_whole, begin, check, covers, prepare, new_name_was_taken};

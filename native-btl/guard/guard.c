@@ -17,19 +17,23 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "caches.h"
 #include "call_source.h"
 #include "calls.h"
 #include "changes.h"
+#include "first_guard.h"
+#include "forwarding.h"
+#include "holders.h"
 #include "lease.h"
 #include "left_directories.h"
-#include "new_names.h"
 #include "processes.h"
+#include "running_calls.h"
 #include "support.h"
 #include "target.h"
 #include "tracer.h"
 #include "undo_log.h"
 
-enum { FIXED_WORDS = 5, ORDER_BYTES = 4200, EXIT_CODE_FIELD = 52 };
+enum { FIXED_WORDS = 8, ORDER_BYTES = 4200, EXIT_CODE_FIELD = 52 };
 
 /* The pauses between two checks of the files. A check may take 1 % of a CPU, and 5 % of the time of waiting calls. */
 enum { MIN_PAUSE_MILLIS = 20, UNDECIDED_PAUSE_MILLIS = 80, IDLE_PAUSE_MILLIS = 500, MAX_PAUSE_MILLIS = 30000 };
@@ -42,13 +46,11 @@ enum { AFTER_SUCCESS_MILLIS = 30, AFTER_FAILURE_MILLIS = 1000 };
 #define SET_FLAGS _IOW('!', 4, uint64_t)
 #define SYNC_WAKE_UP 1UL
 
-/* Protects the undo log, and all that decides about its records. */
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const char *directory;
 static int64_t copy_limit;
 static struct guard_state *state;
 static pid_t keeper, first_pid;
-static int first_process = -1, stop_signals;
+static int first_process = -1, stop_signals, position, part_count;
 static bool has_started, has_ended, defers_end;
 
 static bool await_input(int fd, int64_t timeout_millis)
@@ -65,20 +67,16 @@ static bool serve_call(void)
 	if (!call_source_take(&call))
 		return false;
 	answer.id = call.id;
-	pthread_mutex_lock(&lock);
+	pthread_mutex_lock(&changes_lock);
 	do {
 		if (has_started)
 			calls_prepare(&call, &answer);
 		undo_log_sync();
-	} while (new_name_was_taken());
+	} while (changes->must_repeat());
+	running_calls_end_waiting();
 	ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_SEND, &answer);
-	pthread_mutex_unlock(&lock);
+	pthread_mutex_unlock(&changes_lock);
 	return call.data.nr != SYS_rt_sigaction;
-}
-
-static int64_t now_millis(void)
-{
-	return clock_nanos(CLOCK_MONOTONIC) / MILLI_NANOS;
 }
 
 /* Returns the min pause before the next check, in milliseconds. */
@@ -86,11 +84,11 @@ static int64_t check_files(bool *is_undecided)
 {
 	int64_t start, used = clock_nanos(CLOCK_THREAD_CPUTIME_ID);
 
-	pthread_mutex_lock(&lock);
+	pthread_mutex_lock(&changes_lock);
 	start = now_millis();
-	*is_undecided = changes_check();
+	*is_undecided = changes->check();
 	undo_log_sync();
-	pthread_mutex_unlock(&lock);
+	pthread_mutex_unlock(&changes_lock);
 	used = (clock_nanos(CLOCK_THREAD_CPUTIME_ID) - used) * PAUSE_PER_CPU_TIME / MILLI_NANOS;
 	return MIN(MAX_PAUSE_MILLIS, MAX(used, await_input(call_source_descriptor(), 0) ? (now_millis() - start) * PAUSE_PER_DELAY : 0));
 }
@@ -121,16 +119,15 @@ static void *serve_calls(void *unused)
 /* The job must be frozen. The previous log covers what its open files can overwrite, so the pause need not wait for the disk. */
 static void begin_log(const char *number)
 {
-	changes_begin(keeper, copy_limit);
 	left_directories_read(directory, number);
-	undo_log_begin(directory, number);
+	changes->begin(directory, number, copy_limit);
 	process_for_descendants(keeper, calls_prepare_open_files);
 }
 
 /* The kernel reports an error only once, but it must fail the next checkpoint. Returns false for such an error. */
 static bool sync_files(bool commits)
 {
-	static int error;
+	static _Atomic int error;
 	int result = target_sync();
 
 	error = result != 0 ? result : error;
@@ -139,6 +136,31 @@ static bool sync_files(bool commits)
 	snprintf(state->cause, sizeof(state->cause), "the job's files cannot be written to their storage: %s", strerror(error));
 	error = 0;
 	return false;
+}
+
+bool guard_has_keeper(void)
+{
+	return process_has_memory(keeper);
+}
+
+bool guard_sync_part(void)
+{
+	sync_files(false);
+	return guard_has_keeper();
+}
+
+/* A rollback on NFS needs the proof that no late write of a surviving node can arrive. */
+static __attribute__((noreturn)) void end(void)
+{
+	await_input(GUARD_KEEPER, INT32_MAX);
+	state->has_synced_end = part_count > 1 && state->is_protected && target_sync() == 0;
+	_exit(EXIT_SUCCESS);
+}
+
+void guard_exit_with_keeper(void)
+{
+	if (await_input(GUARD_KEEPER, 0))
+		end();
 }
 
 /* Guard.java describes the orders. Returns whether the undo log is whole. */
@@ -153,27 +175,31 @@ static bool carry_out(const char *verb, const char *argument)
 	if (strcmp(verb, "sync") == 0) {
 		if (!sync_files(strcmp(argument, "commit") == 0))
 			return false;
-		lease_confirm();
+		lease->confirm();
 	}
+	if (strcmp(verb, "follow") == 0 && (position == 0 || !first_guard_join(argument)))
+		return false;
 	if (strcmp(verb, "watch") == 0 && first_process < 0) {
 		first_pid = atoi(argument);
 		first_process = (int)syscall(SYS_pidfd_open, first_pid, 0);
 	}
-	pthread_mutex_lock(&lock);
+	pthread_mutex_lock(&changes_lock);
 	has_started = first_process >= 0; /* until then, the runtime builds the job */
 	if (strcmp(verb, "ignore") == 0)
 		target_ignore(argument);
 	defers_end |= strcmp(verb, "defer") == 0;
+	if (strcmp(verb, "follow") == 0)
+		forwarding_settle();
 	if (strcmp(verb, "begin") == 0 && !has_ended)
 		begin_log(argument);
 	if (strcmp(verb, "sync") == 0 || strcmp(verb, "protect") == 0)
 		undo_log_sync();
-	if (strcmp(verb, "protect") == 0 && undo_log_is_whole() && !has_ended)
-		lease_protect();
+	if (strcmp(verb, "protect") == 0 && changes->is_whole() && !has_ended && !lease->protect())
+		undo_log_give_up("it waits for a common checkpoint of its parts");
 	if (strcmp(verb, "withdraw") == 0)
 		undo_log_give_up("%s", argument);
-	is_whole = undo_log_is_whole() && !has_ended;
-	pthread_mutex_unlock(&lock);
+	is_whole = changes->is_whole() && !has_ended;
+	pthread_mutex_unlock(&changes_lock);
 	return is_whole;
 }
 
@@ -200,25 +226,24 @@ static void end_at_shutdown(int timeout_millis)
 	struct signalfd_siginfo signal;
 
 	if (await_input(stop_signals, timeout_millis) && read(stop_signals, &signal, sizeof(signal)) > 0 && signal.ssi_uid == 0 &&
-	    lease_abandon()) {
-		poll(&(struct pollfd){GUARD_KEEPER, POLLIN, 0}, 1, -1);
-		_exit(EXIT_SUCCESS);
-	}
+	    lease->abandon())
+		end();
 }
 
 /* The results must be on the disks before the job counts as ended. */
 static void finish(void)
 {
-	int64_t end = now_millis() + (thread_stat_field(first_pid, EXIT_CODE_FIELD) == 0 ? AFTER_SUCCESS_MILLIS : AFTER_FAILURE_MILLIS);
+	int64_t quiet_end = now_millis() + (thread_stat_field(first_pid, EXIT_CODE_FIELD) == 0 ? AFTER_SUCCESS_MILLIS : AFTER_FAILURE_MILLIS);
 
 	sync_files(false);
-	end_at_shutdown(state->is_protected && !defers_end ? (int)(end - now_millis()) : 0);
-	if (!process_has_memory(keeper))
-		_exit(EXIT_SUCCESS);
-	pthread_mutex_lock(&lock);
+	end_at_shutdown(state->is_protected && !defers_end ? (int)(quiet_end - now_millis()) : 0);
+	if (!guard_has_keeper())
+		end();
+	lease->sync_parts();
+	pthread_mutex_lock(&changes_lock);
 	if (!defers_end)
 		undo_log_give_up("it has ended");
-	pthread_mutex_unlock(&lock);
+	pthread_mutex_unlock(&changes_lock);
 	has_ended = true;
 }
 
@@ -233,8 +258,8 @@ static const char *next_word(char **words)
 void guard_run(char *words, long count)
 {
 	struct pollfd sources[] = {{GUARD_KEEPER, POLLIN, 0}, {GUARD_ORDERS, POLLIN, 0}, {-1, POLLIN, 0}, {-1, POLLIN, 0}};
-	const char *lease;
-	pthread_t thread;
+	const char *lease_name, *first_address;
+	long lease_millis;
 	sigset_t all, stop;
 
 	close(0);
@@ -252,26 +277,38 @@ void guard_run(char *words, long count)
 		_exit(EX_OSERR);
 	keeper = atoi(next_word(&words));
 	directory = next_word(&words);
-	lease = next_word(&words);
-	lease_start(directory, lease, atol(next_word(&words)), state);
+	lease_name = next_word(&words);
+	lease_millis = atol(next_word(&words));
 	copy_limit = atoll(next_word(&words));
+	position = atoi(next_word(&words));
+	part_count = atoi(next_word(&words));
+	first_address = next_word(&words);
 	while (count-- > FIXED_WORDS)
 		target_ignore(next_word(&words));
+	holders_start(keeper);
+	if (part_count > 1)
+		caches_enable();
+	if (position == 0) {
+		lease_start(directory, lease_name, lease_millis, part_count, state);
+	} else {
+		changes = &forwarding;
+		lease = &following_lease;
+		first_guard_start(first_address, position, lease_millis, state);
+	}
 	tracer_start(keeper);
 	process_for_descendants(keeper, call_source_note_process);
-	if (pthread_create(&thread, NULL, serve_calls, NULL) != 0)
-		_exit(EX_OSERR);
+	start_thread(serve_calls, NULL);
 	while (sources[0].revents == 0) {
 		sources[2].fd = has_ended ? -1 : first_process;
 		poll(sources, 4, -1);
 		end_at_shutdown(0);
 		/* The kernel takes the memory of a keeper that ends, and then kills the job. Such a job must restart. */
-		if (sources[2].revents != 0 && !process_has_memory(keeper))
+		if (sources[2].revents != 0 && !guard_has_keeper())
 			break;
 		if (sources[2].revents != 0)
 			finish();
 		if (sources[1].revents != 0)
 			serve_order();
 	}
-	_exit(EXIT_SUCCESS);
+	end();
 }

@@ -16,8 +16,15 @@
 enum { KCMP_LESS = 1 };
 
 static void (*visitor)(struct file *file, const struct holder *holder);
+static void (*mapping_visitor)(const struct mapping *mapping);
+static pid_t keeper;
 static const struct file *wanted;
 static bool is_complete, is_found;
+
+void holders_start(pid_t keeper_pid)
+{
+	keeper = keeper_pid;
+}
 
 static bool is_open_for_writing(const char *link)
 {
@@ -46,7 +53,7 @@ static void scan_process(pid_t pid)
 		is_complete = false;
 }
 
-bool holders_scan(pid_t keeper, void (*visit)(struct file *file, const struct holder *holder))
+bool holders_scan(void (*visit)(struct file *file, const struct holder *holder))
 {
 	visitor = visit;
 	is_complete = true;
@@ -127,6 +134,17 @@ void holders_scan_mappings(pid_t pid, void (*visit)(const struct mapping *mappin
 		fclose(maps);
 }
 
+static void scan_mappings(pid_t pid)
+{
+	holders_scan_mappings(pid, mapping_visitor);
+}
+
+void holders_scan_all_mappings(void (*visit)(const struct mapping *mapping))
+{
+	mapping_visitor = visit;
+	process_for_descendants(keeper, scan_mappings);
+}
+
 static void compare_descriptor(struct file *file, const struct holder *holder)
 {
 	(void)holder;
@@ -138,17 +156,12 @@ static void compare_mapping(const struct mapping *mapping)
 	is_found |= mapping->inode == wanted->inode;
 }
 
-static void search_mappings(pid_t pid)
-{
-	holders_scan_mappings(pid, compare_mapping);
-}
-
-bool holders_exist(pid_t keeper, const struct file *file)
+bool holders_exist(const struct file *file)
 {
 	wanted = file;
 	is_found = false;
-	if (!holders_scan(keeper, compare_descriptor))
+	if (!holders_scan(compare_descriptor))
 		return true;
-	process_for_descendants(keeper, search_mappings);
+	holders_scan_all_mappings(compare_mapping);
 	return is_found;
 }

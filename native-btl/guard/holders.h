@@ -33,8 +33,11 @@ struct mapping {
 
 struct file;
 
+/* Must precede all other calls. */
+void holders_start(pid_t keeper);
+
 /* Visits the job's descriptors of the known files. Returns false if a process is hidden, or the job is being killed. */
-bool holders_scan(pid_t keeper, void (*visit)(struct file *file, const struct holder *holder));
+bool holders_scan(void (*visit)(struct file *file, const struct holder *holder));
 
 void holders_add(struct holders *holders, const struct holder *holder);
 
@@ -43,7 +46,10 @@ void holders_free(struct holders *holders);
 
 void holders_scan_mappings(pid_t pid, void (*visit)(const struct mapping *mapping));
 
+/* Like holders_scan_mappings, for all processes of the job. */
+void holders_scan_all_mappings(void (*visit)(const struct mapping *mapping));
+
 /* Returns whether the job may have a descriptor or a mapping of a file. */
-bool holders_exist(pid_t keeper, const struct file *file);
+bool holders_exist(const struct file *file);
 
 #endif

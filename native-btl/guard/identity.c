@@ -4,6 +4,7 @@
 #include <stddef.h>
 
 #include "new_names.h"
+#include "running_calls.h"
 #include "writers.h"
 
 /* Without a generation, as on FUSE, only the job's own calls show that an inode number was reused. */
@@ -25,6 +26,7 @@ struct file *identify(const struct target *target)
 {
 	struct file *file = known_file_at(target->status.st_dev, target->status.st_ino);
 	uint64_t generation = target_generation(target);
+	struct writers creators;
 	unsigned use;
 
 	if (file != NULL && !is_earlier_file(file, target, generation))
@@ -32,10 +34,21 @@ struct file *identify(const struct target *target)
 	if (file != NULL)
 		writers_note_gone(file, target->path);
 	file = known_file_add(target, generation);
-	if (target->state == TARGET_PRESENT && new_name_take(target, &use)) {
+	if (target->state == TARGET_PRESENT && new_name_take(target, &use, &creators)) {
 		file->facts = FILE_NEW | (S_ISREG(file->mode) && file->size > 0 ? FILE_WRITTEN : 0);
-		writers_note(file, target, use | USE_STREAM);
+		writers_note_created(file, target, use | USE_STREAM, creators);
 	}
+	return file;
+}
+
+/* Only the server knows what other nodes have done to a file that the job has not open. */
+struct file *identify_for_call(struct target *target, unsigned use)
+{
+	struct file *file = identify(target);
+
+	if (S_ISREG(file->mode) && (file->facts & FILE_OPEN) == 0)
+		target_refresh(target);
+	writers_note(file, target, use);
 	return file;
 }
 
@@ -46,5 +59,22 @@ static void identify_found(const struct target *target)
 
 void identify_new_files(void)
 {
-	new_names_find_files(identify_found);
+	new_names_find_files(identify_found, true);
+}
+
+bool identity_check(void)
+{
+	bool is_undecided;
+
+	new_names_find_files(identify_found, false);
+	is_undecided = writers_check();
+	return new_names_settle() || is_undecided;
+}
+
+void identity_clear(void)
+{
+	running_calls_clear();
+	writers_clear();
+	new_names_clear();
+	known_files_clear();
 }

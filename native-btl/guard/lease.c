@@ -12,9 +12,12 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "further_guards.h"
 #include "support.h"
 
 enum { RENEWALS_PER_TIMEOUT = 6, RETRY_MICROS = 200000, NAME_BYTES = 256 };
+
+const struct lease *lease;
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const char *directory, *owner; /* the owner is "MOVE.NODE" */
@@ -70,35 +73,70 @@ static long long rename_lease(const char *name)
 	}
 }
 
-static void renew(void)
+/* Returns whether the death of a part would restart the job. A restart has connected its parts before the first renewal. */
+static bool can_restart(void)
+{
+	return state->is_protected || (!is_withdrawn() && further_guards_exist());
+}
+
+static void require_all_parts(void)
+{
+	if (state->deadline_nanos == 0)
+		state->deadline_nanos = now_nanos() + timeout_nanos;
+	further_guards_call(ROLL_CALL, true);
+}
+
+/* A roll call precedes each renewal, so the lease ends if any part has died. */
+static bool renew(void)
 {
 	char name[NAME_BYTES];
+
+	if (can_restart())
+		require_all_parts();
+	else if (further_guards_missing() > 0 || !further_guards_call(ROLL_CALL, false))
+		return false;
 
 	snprintf(name, sizeof(name), "lease.guarded-%lld.%s", ++count, owner);
 	state->deadline_nanos = rename_lease(name) + timeout_nanos;
 	state->is_protected = true;
+	further_guards_renew();
+	return true;
 }
 
-void lease_protect(void)
+static bool protect(void)
 {
+	bool is_renewed;
+
 	pthread_mutex_lock(&lock);
-	renew();
+	is_renewed = renew();
 	pthread_mutex_unlock(&lock);
+	return is_renewed;
 }
 
-void lease_confirm(void)
+static void confirm(void)
 {
 	pthread_mutex_lock(&lock);
-	if (state->is_protected)
+	if (state->is_protected && guard_has_keeper())
 		renew();
 	pthread_mutex_unlock(&lock);
 }
 
-void lease_withdraw(const char *cause)
+static void sync_parts(void)
+{
+	pthread_mutex_lock(&lock);
+	if (state->is_protected)
+		further_guards_call(ROLL_SYNC, true);
+	pthread_mutex_unlock(&lock);
+}
+
+/* If a part has died, its checkpoint must stay usable. The cause of the withdrawal may even be an effect of that death. */
+static void withdraw(const char *cause)
 {
 	char name[NAME_BYTES];
 
 	pthread_mutex_lock(&lock);
+	if (can_restart())
+		require_all_parts();
 	snprintf((char *)state->cause, sizeof(state->cause), "%s", cause);
 	if (!is_withdrawn()) {
 		snprintf(name, sizeof(name), "lease.withdrawn.%s", owner);
@@ -106,11 +144,12 @@ void lease_withdraw(const char *cause)
 	}
 	state->is_protected = false;
 	state->deadline_nanos = 0;
+	further_guards_release();
 	pthread_mutex_unlock(&lock);
 }
 
 /* The lock stays taken, so no other thread renews or withdraws the lease. */
-bool lease_abandon(void)
+static bool abandon(void)
 {
 	pthread_mutex_lock(&lock);
 	if (state->is_protected) {
@@ -127,14 +166,16 @@ static void *renew_regularly(void *unused)
 
 	for (;;) {
 		nanosleep(&(struct timespec){nanos / 1000000000, nanos % 1000000000}, NULL);
-		lease_confirm();
+		confirm();
 	}
 	return unused;
 }
 
-void lease_start(const char *path, const char *name, long timeout_millis, struct guard_state *shared)
+void lease_start(const char *path, const char *name, long timeout_millis, int part_count, struct guard_state *shared)
 {
-	pthread_t thread;
+	static const struct lease own = {protect, confirm, sync_parts, withdraw, abandon};
+
+	lease = &own;
 
 	directory = path;
 	snprintf(present, sizeof(present), "%s", name);
@@ -143,6 +184,6 @@ void lease_start(const char *path, const char *name, long timeout_millis, struct
 	state = shared;
 	/* A name must never return, even after a withdrawal or with a new guard. */
 	count = now_nanos() / 1000;
-	if (pthread_create(&thread, NULL, renew_regularly, NULL) != 0)
-		_exit(EX_OSERR);
+	further_guards_start(part_count, require(strndup(owner, strcspn(owner, "."))));
+	start_thread(renew_regularly, NULL);
 }

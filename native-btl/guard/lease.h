@@ -6,19 +6,27 @@
 
 #include "guard.h"
 
-/* Takes over a lease in a directory, and starts the thread that renews it. */
-void lease_start(const char *directory, const char *name, long timeout_millis, struct guard_state *state);
+struct lease {
+	/* Allows other nodes to restart the job if the renewals stop. Returns false if a part has no deadline. */
+	bool (*protect)(void);
 
-/* Allows other nodes to restart the job if the renewals stop. */
-void lease_protect(void);
+	/* Returns when the file server has confirmed that no other node has taken the job. */
+	void (*confirm)(void);
 
-/* Returns when the file server has confirmed that no other node has taken the job. */
-void lease_confirm(void);
+	/* Returns when all parts have synced their files, and have shown that they still run. */
+	void (*sync_parts)(void);
 
-/* Returns when no other node can restart the job. */
-void lease_withdraw(const char *cause);
+	/* Returns when no other node can restart the job. */
+	void (*withdraw)(const char *cause);
 
-/* Lets the keeper end the job now, so that it restarts from its checkpoint. Returns false if it has none. */
-bool lease_abandon(void);
+	/* Lets the keeper end the job now, so that it restarts from its checkpoint. Returns false if it has none. */
+	bool (*abandon)(void);
+};
+
+/* The lease as this guard sees it. */
+extern const struct lease *lease;
+
+/* Takes over a lease in a directory for all parts of the job, and starts the thread that renews it. */
+void lease_start(const char *directory, const char *name, long timeout_millis, int part_count, struct guard_state *state);
 
 #endif

@@ -22,6 +22,7 @@ struct name {
 	uint64_t serial, recorded_round;
 	int expected, calls;
 	unsigned use;
+	struct writers creators;
 	bool is_listed;
 };
 
@@ -82,7 +83,7 @@ static struct name *unsettle(const struct target *target, bool is_mkdir)
 	if (is_mkdir || name->recorded_round != record_round) {
 		undo_log_add(UNDO_CREATED, name->serial, target->path, &target->directory,
 			     (is_mkdir ? BY_MKDIR : 0) | (target->state == TARGET_ABSENT ? WAS_FREE : 0), NULL, 0);
-		just_recorded = target->state == TARGET_ABSENT ? name : NULL;
+		just_recorded = target->state == TARGET_ABSENT && running_calls_position() == 0 ? name : NULL;
 	}
 	name->recorded_round = record_round;
 	return name;
@@ -100,6 +101,7 @@ void new_name_expect(const struct target *target, bool is_mkdir, unsigned use)
 
 	name->expected++;
 	name->use = use;
+	writers_add(&name->creators, running_calls_position());
 }
 
 bool new_name_was_taken(void)
@@ -113,6 +115,14 @@ bool new_name_was_taken(void)
 	return true;
 }
 
+void new_name_give_up(const struct target *target)
+{
+	struct name *name = find(target);
+
+	if (name != NULL && name->calls <= 1 && name->expected > 0)
+		name->expected--;
+}
+
 bool new_name_is_expected(const struct target *target)
 {
 	const struct name *name = find(target);
@@ -120,7 +130,7 @@ bool new_name_is_expected(const struct target *target)
 	return name != NULL && name->expected > 0;
 }
 
-bool new_name_take(const struct target *target, unsigned *use)
+bool new_name_take(const struct target *target, unsigned *use, struct writers *creators)
 {
 	struct name *name = find(target);
 
@@ -129,6 +139,7 @@ bool new_name_take(const struct target *target, unsigned *use)
 	name->expected--;
 	enlist(name);
 	*use = name->use;
+	*creators = name->creators;
 	return true;
 }
 
@@ -137,12 +148,13 @@ void new_names_need_records(void)
 	record_round++;
 }
 
-void new_names_find_files(void (*visit)(const struct target *file))
+/* NFS would remember the absence of a file that another node is about to create, and hide that file from the job. */
+void new_names_find_files(void (*visit)(const struct target *file), bool is_urgent)
 {
 	static struct target target;
 
 	for (struct name *name = list; name != NULL; name = name->next) {
-		if (name->expected == 0)
+		if (name->expected == 0 || (!is_urgent && name->calls > 0 && writers_include_further_part(name->creators)))
 			continue;
 		target_of_node(&target, name->path);
 		if (target.state == TARGET_IGNORED || find(&target) != name)

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/syscall.h>
 
+#include "parts.h"
 #include "processes.h"
 #include "support.h"
 
@@ -19,17 +20,30 @@ static struct call {
 	int *counter;
 } *calls[BUCKETS];
 
+/* The requests of a further part are calls without a thread. Their numbers ascend. */
+static struct part {
+	struct call *calls;
+	long last_number, oldest_running;
+} parts[MAX_PARTS];
+
+static int waiting_position;
+static bool is_waiting_in_pause;
 static pid_t waiting_tid;
 static long waiting_number;
 static int *writes_counter;
 
-static void add(pid_t tid, long number, int *counter)
+static void add_to(struct call **list, pid_t tid, long number, int *counter)
 {
 	struct call *call = require(malloc(sizeof(*call)));
 
-	*call = (struct call){calls[tid % BUCKETS], tid, number, -1, counter};
-	calls[tid % BUCKETS] = call;
+	*call = (struct call){*list, tid, number, -1, counter};
+	*list = call;
 	++*counter;
+}
+
+static void add(pid_t tid, long number, int *counter)
+{
+	add_to(&calls[tid % BUCKETS], tid, number, counter);
 }
 
 static void remove_if(struct call **link, bool (*has_returned)(struct call *call))
@@ -56,14 +70,59 @@ void running_calls_begin(pid_t tid, long number)
 	remove_if(&calls[tid % BUCKETS], is_of_waiting_thread);
 }
 
+void running_calls_begin_of_part(int position, uint64_t number, bool is_paused)
+{
+	waiting_tid = 0;
+	waiting_position = position;
+	is_waiting_in_pause = is_paused;
+	parts[position].last_number = (long)number;
+}
+
+/* The field `tid` of a request is the position of its part. */
+static bool is_reported(struct call *call)
+{
+	return call->number < parts[call->tid].oldest_running;
+}
+
+void running_calls_end_of_part(int position, uint64_t number)
+{
+	parts[position].oldest_running = (long)number;
+	remove_if(&parts[position].calls, is_reported);
+}
+
+void running_calls_end_waiting(void)
+{
+	waiting_tid = 0;
+	waiting_position = 0;
+}
+
+int running_calls_position(void)
+{
+	return waiting_position;
+}
+
+static void count_part(int position, int *counter)
+{
+	add_to(&parts[position].calls, position, parts[position].last_number, counter);
+}
+
+void running_calls_count_parts(int *counter)
+{
+	for (int position = 1; position < MAX_PARTS; position++)
+		if (parts[position].last_number > 0 && parts[position].last_number >= parts[position].oldest_running)
+			count_part(position, counter);
+}
+
 bool running_calls_has_waiting(void)
 {
-	return waiting_tid != 0;
+	return waiting_position != 0 ? !is_waiting_in_pause : waiting_tid != 0;
 }
 
 void running_calls_count(int *counter)
 {
-	if (waiting_tid != 0)
+	if (waiting_position != 0)
+		count_part(waiting_position, counter);
+	else if (waiting_tid != 0)
 		add(waiting_tid, waiting_number, counter);
 }
 
@@ -122,4 +181,8 @@ void running_calls_clear(void)
 	waiting_tid = 0;
 	for (int i = 0; i < BUCKETS; i++)
 		remove_if(&calls[i], is_any);
+	for (struct part *part = parts; part < parts + MAX_PARTS; part++) {
+		remove_if(&part->calls, is_any);
+		*part = (struct part){0};
+	}
 }

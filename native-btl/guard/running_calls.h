@@ -6,10 +6,26 @@
 #define FULCRUM_RUNNING_CALLS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 /* Notes the call that waits for the guard now. All earlier calls of its thread have returned. */
 void running_calls_begin(pid_t tid, long number);
+
+/* Notes the request of a further part that waits now. With `is_paused`, the request is for an open file of the frozen job. */
+void running_calls_begin_of_part(int position, uint64_t number, bool is_paused);
+
+/* Lowers the counters of a further part's requests before a number. */
+void running_calls_end_of_part(int position, uint64_t number);
+
+/* Notes that no call or request waits. */
+void running_calls_end_waiting(void);
+
+/* Returns the position of the part whose request waits; 0 for the guard's own part. */
+int running_calls_position(void);
+
+/* Raises a counter until the further parts have reported the results of all their requests so far. */
+void running_calls_count_parts(int *counter);
 
 /* Returns false while the guard begins a log or checks the files. */
 bool running_calls_has_waiting(void);

@@ -2,7 +2,10 @@
 #ifndef FULCRUM_SUPPORT_H
 #define FULCRUM_SUPPORT_H
 
+#include <pthread.h>
+#include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 #include <sysexits.h>
 #include <time.h>
 #include <unistd.h>
@@ -17,6 +20,17 @@
 static inline int compare_numbers(const void *first, const void *second)
 {
 	return ORDER(first, second);
+}
+
+/* Orders an array of uint64_t. */
+static inline int compare_uint64(const void *first, const void *second)
+{
+	return ORDER(*(const uint64_t *)first, *(const uint64_t *)second);
+}
+
+static inline bool is_at_or_below(const char *path, const char *top)
+{
+	return strncmp(path, top, strlen(top)) == 0 && (path[strlen(top)] == '/' || path[strlen(top)] == '\0');
 }
 
 /* Ends the guard if an allocation has failed. The runtime then starts a new guard. */
@@ -38,6 +52,21 @@ static inline int64_t clock_nanos(clockid_t clock)
 
 	clock_gettime(clock, &now);
 	return nanos_of(now);
+}
+
+static inline int64_t now_millis(void)
+{
+	return clock_nanos(CLOCK_MONOTONIC) / MILLI_NANOS;
+}
+
+/* Ends the guard after a failure. */
+static inline pthread_t start_thread(void *(*run)(void *argument), void *argument)
+{
+	pthread_t thread;
+
+	if (pthread_create(&thread, NULL, run, argument) != 0)
+		_exit(EX_OSERR);
+	return thread;
 }
 
 #endif

@@ -15,12 +15,13 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "caches.h"
 #include "node_paths.h"
 #include "processes.h"
 #include "support.h"
 #include "undo_log.h"
 
-enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1, FUSE_MAGIC = 0x65735546 };
+enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1, FUSE_MAGIC = 0x65735546, BEEGFS_MAGIC = 0x19830326, ZFS_MAGIC = 0x2fc12fc1 };
 
 #define DIRECTORY_OF(path) strndupa(path, (size_t)(strrchr(path, '/') - (path) + 1))
 
@@ -35,7 +36,7 @@ static size_t ignored_bytes;
 static struct file_system {
 	struct file_system *next;
 	dev_t device;
-	bool is_fuse;
+	long type;
 	char directory[PATH_MAX];
 } *_Atomic file_systems;
 
@@ -62,7 +63,7 @@ static bool is_as_on_node(int fd, const char *top, const char *path)
 static bool is_ignored(const char *path, int fd)
 {
 	for (const char *word = ignored; word != NULL; word = argz_next(ignored, ignored_bytes, word))
-		if (strncmp(path, word, strlen(word)) == 0 && (path[strlen(word)] == '/' || path[strlen(word)] == '\0'))
+		if (is_at_or_below(path, word))
 			return is_as_on_node(fd, word, path);
 	return false;
 }
@@ -113,9 +114,38 @@ static void note_file_system(dev_t device, const char *directory)
 		return;
 	known = require(malloc(sizeof(*known)));
 	*known = (struct file_system){.next = file_systems, .device = device};
-	known->is_fuse = statfs(directory, &system) == 0 && system.f_type == FUSE_MAGIC;
+	known->type = statfs(*directory ? directory : "/", &system) == 0 ? system.f_type : 0;
 	strcpy(known->directory, directory);
 	file_systems = known;
+}
+
+static long type_of(dev_t device)
+{
+	const struct file_system *system = file_system_of(device);
+
+	return system == NULL ? 0 : system->type;
+}
+
+bool target_has_timed_caches(dev_t device)
+{
+	return type_of(device) == FUSE_MAGIC || type_of(device) == BEEGFS_MAGIC;
+}
+
+bool target_is_local(const struct target *target)
+{
+	long type = type_of(target->state == TARGET_NAMELESS ? target->status.st_dev : target->directory.st_dev);
+
+	return type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC || type == BTRFS_SUPER_MAGIC || type == F2FS_SUPER_MAGIC ||
+	       type == ZFS_MAGIC || type == TMPFS_MAGIC || type == RAMFS_MAGIC || type == OVERLAYFS_SUPER_MAGIC;
+}
+
+/* The directory of the target must be known. */
+static void refresh_name(const struct target *target)
+{
+	dev_t device = target->directory.st_dev;
+
+	if (type_of(device) == NFS_SUPER_MAGIC || target_has_timed_caches(device))
+		caches_refresh(target->path, target_has_timed_caches(device));
 }
 
 /* Returns whether an errno of a lookup describes the path, and not a failure of the storage. */
@@ -147,10 +177,47 @@ int target_sync(void)
 void target_of_node(struct target *target, const char *path)
 {
 	strcpy(target->path, path);
+	target->state = TARGET_IGNORED;
 	if (stat(DIRECTORY_OF(path), &target->directory) != 0)
-		target->state = TARGET_IGNORED;
-	else
-		target->state = lstat(path, &target->status) == 0 ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
+		return;
+	if (caches_are_enabled() && type_of(target->directory.st_dev) == NFS_SUPER_MAGIC)
+		target_refresh_directory(path);
+	target->state = lstat(path, &target->status) == 0 ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
+}
+
+static bool find_directory(struct target *target, ino_t inode)
+{
+	char *directory = DIRECTORY_OF(target->path);
+
+	if (stat(directory, &target->directory) != 0 || (target->directory.st_ino != inode && target->state != TARGET_NAMELESS))
+		return false;
+	directory[strlen(directory) - 1] = '\0';
+	note_file_system(target->directory.st_dev, directory);
+	return true;
+}
+
+/* A lookup of a free name would leave its absence in the cache of NFS, which would hide the new file from the job. */
+bool target_of_other_node(struct target *target)
+{
+	ino_t directory = target->directory.st_ino, file = target->status.st_ino;
+
+	if (*target->path != '/')
+		return false;
+	if (!find_directory(target, directory)) {
+		caches_refresh_parents(target->path);
+		if (!find_directory(target, directory))
+			return false;
+	}
+	target->status.st_dev = target->directory.st_dev;
+	if (target->state != TARGET_PRESENT)
+		return true;
+	refresh_name(target);
+	return lstat(target->path, &target->status) == 0 && target->status.st_ino == file;
+}
+
+bool target_may_change_directory(const struct target *name)
+{
+	return access(DIRECTORY_OF(name->path), W_OK | X_OK) == 0;
 }
 
 static bool ask_server(const char *path, struct statx *status)
@@ -166,6 +233,13 @@ void target_refresh(struct target *target)
 		target->status.st_size = (off_t)status.stx_size;
 		target->status.st_mtim = (struct timespec){status.stx_mtime.tv_sec, status.stx_mtime.tv_nsec};
 	}
+}
+
+void target_refresh_directory(const char *path)
+{
+	struct statx status;
+
+	ask_server(DIRECTORY_OF(path), &status);
 }
 
 bool target_exists_on_server(const char *path)
@@ -203,7 +277,7 @@ uint64_t target_generation(const struct target *target)
 	int mount;
 
 	handle->handle_bytes = MAX_HANDLE_SZ;
-	if (system == NULL || system->is_fuse || name_to_handle_at(AT_FDCWD, target->path, handle, &mount, 0) != 0)
+	if (system == NULL || system->type == FUSE_MAGIC || name_to_handle_at(AT_FDCWD, target->path, handle, &mount, 0) != 0)
 		return 0;
 	for (unsigned i = 0; i < handle->handle_bytes; i++)
 		hash = (hash ^ handle->f_handle[i]) * 0x100000001b3;
@@ -222,6 +296,8 @@ static void complete(struct target *target, int opened, const struct stat *expec
 	if (has_directory)
 		note_file_system(target->directory.st_dev, target->path);
 	*slash = '/';
+	if (has_directory)
+		refresh_name(target);
 	exists = lstat(target->path, &target->status) == 0;
 	if (!exists && errno == EIO)
 		undo_log_give_up("the status of %s cannot be read: %s", target->path, strerror(errno));

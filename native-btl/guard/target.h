@@ -34,6 +34,24 @@ void target_of_path(struct target *target, pid_t tid, int directory, const char 
 /* Finds the path of an earlier target again. */
 void target_of_node(struct target *target, const char *path);
 
+/*
+ * Gives a target of another node the statuses that it has on this node. Returns false if this node sees another file or
+ * directory. A free name stays free.
+ */
+bool target_of_other_node(struct target *target);
+
+/* Returns whether the user may create and remove names in the directory of a target. */
+bool target_may_change_directory(const struct target *name);
+
+/* Returns whether a target is on a disk of this node, or in its memory. */
+bool target_is_local(const struct target *target);
+
+/* Returns whether a file system that had a target has caches that only time ends. */
+bool target_has_timed_caches(dev_t device);
+
+/* Makes NFS check the cached names in the directory of a path again, if that directory has changed. */
+void target_refresh_directory(const char *path);
+
 /* Replaces the status of a present file by that of its server. */
 void target_refresh(struct target *target);
 

@@ -48,7 +48,7 @@ void undo_log_give_up(const char *format, ...)
 	va_start(arguments, format);
 	vsnprintf(cause, sizeof(cause), format, arguments);
 	va_end(arguments);
-	lease_withdraw(cause);
+	lease->withdraw(cause);
 	if (file >= 0)
 		close(file);
 	file = -1;

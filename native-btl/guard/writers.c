@@ -7,8 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "caches.h"
+#include "further_calls.h"
 #include "holders.h"
-#include "processes.h"
 #include "running_calls.h"
 #include "support.h"
 #include "undo_log.h"
@@ -25,6 +26,8 @@ struct watch {
 	bool is_outdated;  /* the job has written since the last observation */
 	bool is_suspect;   /* the offsets do not explain the last observation */
 	bool is_mapped, is_path_confirmed;
+	struct writers writers;
+	int64_t elsewhere_until_millis; /* this node may not see the last writes of a further part before that time */
 	struct holders *holders; /* only during a check */
 	int descriptions;
 	unsigned long long offset_sum;
@@ -107,7 +110,30 @@ static struct watch *watch_of(struct file *file, const char *path)
 	return file->watch;
 }
 
-void writers_note(struct file *file, const struct target *target, unsigned use)
+void writers_add(struct writers *writers, int position)
+{
+	writers->count = writers->count == NO_PART || (writers->count == ONE_PART && writers->position == position) ? ONE_PART : SEVERAL_PARTS;
+	writers->position = position;
+}
+
+static bool is_only(struct writers writers, int position)
+{
+	return writers.count == ONE_PART && writers.position == position;
+}
+
+bool writers_include_further_part(struct writers writers)
+{
+	return writers.count != NO_PART && !is_only(writers, 0);
+}
+
+static void add_writer(struct watch *watch, int position)
+{
+	writers_add(&watch->writers, position);
+	if (position != 0)
+		watch->elsewhere_until_millis = INT64_MAX;
+}
+
+static void note_call(struct file *file, const struct target *target, unsigned use)
 {
 	struct watch *watch = watch_of(file, target->path);
 
@@ -126,6 +152,43 @@ void writers_note(struct file *file, const struct target *target, unsigned use)
 		log_file(file, watch->path, 0, (file->facts & ~file->logged_facts & (FILE_OPEN | FILE_WRITTEN)) != 0);
 }
 
+void writers_note(struct file *file, const struct target *target, unsigned use)
+{
+	note_call(file, target, use);
+	if ((use & (USE_WRITE | USE_STREAM | USE_UPDATE)) != 0)
+		add_writer(file->watch, running_calls_position());
+}
+
+void writers_note_created(struct file *file, const struct target *target, unsigned use, struct writers creators)
+{
+	note_call(file, target, use);
+	file->watch->writers = creators;
+	if (writers_include_further_part(creators)) {
+		file->watch->elsewhere_until_millis = INT64_MAX;
+		running_calls_count_parts(&file->watch->calls);
+	}
+}
+
+void writers_note_other_writer(struct file *file, const struct target *target, int position)
+{
+	if (file->watch != NULL && is_only(file->watch->writers, position)) {
+		observe(file, target);
+		log_other_writer(file);
+	}
+}
+
+bool writers_has_further_part(const struct file *file)
+{
+	return file->watch != NULL && writers_include_further_part(file->watch->writers);
+}
+
+void writers_for_each(void (*visit)(struct file *file, const char *path))
+{
+	for (const struct watch *watch = watches; watch != NULL; watch = watch->next)
+		if (watch->file != NULL)
+			visit(watch->file, watch->path);
+}
+
 static bool leads_to(const char *link, const char *path)
 {
 	char text[PATH_MAX];
@@ -135,7 +198,7 @@ static bool leads_to(const char *link, const char *path)
 }
 
 /* The path of a new file is compared only once per check. */
-bool writers_know(const struct file *file, const char *link, unsigned use)
+static bool is_known(const struct file *file, const char *link, unsigned use)
 {
 	unsigned facts = FILE_OPEN | ((use & USE_WRITE) != 0 ? FILE_WRITTEN : 0);
 
@@ -146,8 +209,20 @@ bool writers_know(const struct file *file, const char *link, unsigned use)
 	return file->watch->is_path_confirmed;
 }
 
+/* The entry of an earlier file with this inode number can have outlasted the open call only if that call created the file. */
+struct file *writers_find_known(pid_t tid, int fd, unsigned use)
+{
+	struct file *file;
+	char link[64];
+
+	snprintf(link, sizeof(link), "/proc/%d/fd/%d", (int)tid, fd);
+	file = known_file_behind(link);
+	return file != NULL && is_known(file, link, use) ? file : NULL;
+}
+
 void writers_note_call(struct watch *watch)
 {
+	add_writer(watch, running_calls_position());
 	running_calls_count(&watch->calls);
 	watch->is_announced = true;
 }
@@ -243,6 +318,7 @@ static void add_holder(struct file *file, const struct holder *holder)
 		if (file->watch->holders == NULL)
 			file->watch->holders = require(calloc(1, sizeof(struct holders)));
 		holders_add(file->watch->holders, holder);
+		writers_add(&file->watch->writers, 0);
 	}
 }
 
@@ -253,25 +329,33 @@ static void add_mapping(const struct mapping *mapping)
 			watch->is_mapped = true;
 }
 
-static void scan_mappings(pid_t pid)
+/* The guard of a further part watches the files that only its part can write. */
+static void scan_further_parts(void)
 {
-	holders_scan_mappings(pid, add_mapping);
+	for (struct watch *watch = watches; watch != NULL; watch = watch->next)
+		if (watch->file != NULL && writers_include_further_part(watch->writers) && (watch->calls > 0 || further_parts_hold(watch->file->inode)))
+			watch->elsewhere_until_millis = INT64_MAX;
+		else if (watch->file != NULL && watch->elsewhere_until_millis == INT64_MAX)
+			watch->elsewhere_until_millis = target_has_timed_caches(watch->file->device) ? now_millis() + CACHE_MILLIS : 0;
 }
 
 static bool seems_closed(const struct watch *watch)
 {
-	return watch->file != NULL && watch->calls == 0 && watch->holders == NULL && !watch->is_mapped;
+	return watch->file != NULL && watch->calls == 0 && watch->holders == NULL && !watch->is_mapped &&
+	       watch->elsewhere_until_millis <= now_millis();
 }
 
 /* A scan can miss a descriptor that changes its number or its process. So only two scans prove that a file is closed. */
-static bool scan(pid_t keeper)
+static bool scan(void)
 {
 	bool is_complete = true, needs_scan = true;
 
+	scan_further_parts();
+
 	for (int round = 0; round < 2 && needs_scan; round++) {
-		is_complete &= holders_scan(keeper, add_holder);
+		is_complete &= holders_scan(add_holder);
 		if (has_mappings)
-			process_for_descendants(keeper, scan_mappings);
+			holders_scan_all_mappings(add_mapping);
 		needs_scan = false;
 		for (const struct watch *watch = watches; watch != NULL; watch = watch->next)
 			needs_scan |= seems_closed(watch) && (watch->file->facts & FILE_OPEN) != 0;
@@ -352,6 +436,8 @@ static void check(struct watch *watch, bool is_scan_complete)
 		watch->is_announced = true;
 		watch->is_suspect = false;
 		file->facts |= FILE_WRITTEN;
+	} else if (writers_include_further_part(watch->writers)) {
+		watch->is_suspect = false;
 	} else if (watch->calls == 0 && (file->facts & FILE_OPEN) != 0) {
 		check_open(watch);
 	}
@@ -369,9 +455,9 @@ static void remove_watch(struct watch **link)
 	free(watch);
 }
 
-bool writers_check(pid_t keeper)
+bool writers_check(void)
 {
-	bool is_scan_complete = scan(keeper), is_undecided = false;
+	bool is_scan_complete = scan(), is_undecided = false;
 
 	for (struct watch **link = &watches, *watch; (watch = *link) != NULL;) {
 		if (watch->file != NULL)

@@ -16,13 +16,34 @@ enum {
 	USE_REMOVAL = 1 << 4	/* it removes the last name */
 };
 
+/* The parts that can write a file. */
+struct writers {
+	enum { NO_PART, ONE_PART, SEVERAL_PARTS } count;
+	int position; /* for ONE_PART; the guard's own part is 0 */
+};
+
+void writers_add(struct writers *writers, int position);
+bool writers_include_further_part(struct writers writers);
+
 /* Precedes a call. */
 void writers_note(struct file *file, const struct target *target, unsigned use);
 
-/* Returns whether a call with USE_WRITE or USE_STREAM would tell writers_note nothing new about the file behind a link in /proc. */
-bool writers_know(const struct file *file, const char *link, unsigned use);
+/* Like writers_note, for a new file that some parts may have open. */
+void writers_note_created(struct file *file, const struct target *target, unsigned use, struct writers creators);
 
-/* Replaces writers_note if writers_know is true, or if the name of a watched file is gone. */
+/* Notes that a further part has seen a change that is not its own. It may be that of another part. */
+void writers_note_other_writer(struct file *file, const struct target *target, int position);
+
+/* Returns the file of a descriptor if a call with USE_WRITE or USE_STREAM would tell writers_note nothing new; or NULL. */
+struct file *writers_find_known(pid_t tid, int fd, unsigned use);
+
+/* Returns whether a further part may have a file open. */
+bool writers_has_further_part(const struct file *file);
+
+/* Visits the files that are watched, with their last known paths. */
+void writers_for_each(void (*visit)(struct file *file, const char *path));
+
+/* Replaces writers_note after writers_find_known, or if the name of a watched file is gone. */
 void writers_note_call(struct watch *watch);
 
 /* Returns whether a call that concerns a file may still run. */
@@ -41,7 +62,7 @@ void writers_note_gone(struct file *file, const char *path);
 void writers_note_mapping(void);
 
 /* Logs what has happened to the watched files. Returns whether a further check must follow soon. */
-bool writers_check(pid_t keeper);
+bool writers_check(void);
 
 /* Forgets all files. */
 void writers_clear(void);

@@ -20,6 +20,10 @@
 /* The error stream stays open this long for a message about an output file that cannot be written. */
 #define WRITE_ERROR_SECONDS 1
 
+/* The other node knows the job when its launcher has registered, for which that launcher waits 20 s. */
+enum { START_POLLS = 300, START_POLL_MICROS = 100000 };
+
+static bool detaches_at_start;
 static const struct job_start *job;
 static const char *job_name;
 static int launcher_socket;
@@ -103,10 +107,19 @@ static bool has_unsent_input(void)
 	return relay_is_open(STDIN_FILENO) && !isatty(STDIN_FILENO) && (unread > 0 || relay_awaits_peer(STDIN_FILENO));
 }
 
+void relay_detach_at_start(void)
+{
+	detaches_at_start = true;
+}
+
 /* The runtime repeats its signal until the job is detached. */
 static void *detach_at_drain(void *unused)
 {
 	char id[JOB_ID_BYTES];
+
+	for (int polls = 0; detaches_at_start && polls < START_POLLS; polls++, usleep(START_POLL_MICROS))
+		if (node_find_job(job_name, id) && channel_send(FRAME_DETACH, false, id, strlen(id)))
+			break;
 
 	for (;;) {
 		bool nohup = await_drain();

@@ -17,4 +17,7 @@ struct job_report {
 /* Relays for the job NODE:PID. Receives each siginfo_t from fulcrum-run over `socket`, and sends reports. */
 _Noreturn void run_relay_process(const struct job_start *start, const char *name, int socket);
 
+/* Lets a later job outlive its connection from its start, and follows it through restarts. Must precede the remote start. */
+void relay_detach_at_start(void);
+
 #endif

@@ -24,6 +24,7 @@
 #include <unistd.h>
 
 #include "../job/part.h"
+#include "../job/relay_process.h"
 #include "../job/remote_start.h"
 #include "../self/conversation.h"
 #include "../self/output.h"
@@ -37,6 +38,7 @@
 #define MAX_NODES_BYTES 16384
 #define MAX_PROTECT_BYTES 8300
 #define MAX_BUSY_TRIES 300
+#define MAX_REMOTE_WORDS 64
 #define MAX_ANSWER_BYTES (64 * 1024)
 
 /* Exit statuses as in sh(1) and env(1). */
@@ -255,7 +257,7 @@ static enum outcome register_with_node(const struct options *options)
 /* Makes a remote start of the program. Returns only if the other node has not started the program. */
 static void run_remotely(const struct options *options, char **program)
 {
-	const char *words[10] = {"--home=chosen"};
+	const char *words[MAX_REMOTE_WORDS] = {"--home=chosen"};
 	int count = 1;
 
 	if (options->cpu != NULL)
@@ -270,8 +272,19 @@ static void run_remotely(const struct options *options, char **program)
 		words[count++] = "--name";
 		words[count++] = options->name;
 	}
+	if (options->protect != NULL) {
+		words[count++] = "--protect";
+		words[count++] = options->protect;
+		/* The other node refuses a list that is this long. */
+		for (const char *const *word = protection_exception_options(); *word != NULL && count < MAX_REMOTE_WORDS - 2; word++)
+			words[count++] = *word;
+		protection_cancel();
+		relay_detach_at_start();
+	}
 	words[count] = "--";
 	run_on_other_node(ticket, words, program, options->nodes == NULL);
+	if (options->protect != NULL)
+		protection_prepare();
 }
 
 static bool is_elf(const char *path)
@@ -412,12 +425,11 @@ static int parse(int argc, char **argv, struct options *options)
 		print_error("--protect-except requires --protect");
 		exit(EXIT_USAGE);
 	}
-	if (options->protect != NULL && (options->nodes != NULL || options->best || options->or_else_run ||
-					 (options->home != NULL && strcmp(options->home, "here") != 0))) {
-		print_error("--protect excludes --nodes, --home best, --best, --or-else-run and --if-possible");
+	if (options->protect != NULL && (options->best || options->or_else_run)) {
+		print_error("--protect excludes --best, --or-else-run and --if-possible");
 		exit(EXIT_USAGE);
 	}
-	if (options->protect != NULL)
+	if (options->protect != NULL && options->home == NULL && options->nodes == NULL)
 		options->home = "here";
 	if (optind == argc) {
 		usage(stderr);
@@ -437,7 +449,8 @@ int main(int argc, char **argv)
 		options.protect = protection_read_variables();
 	if (options.protect != NULL) {
 		is_optional = false; /* the job waits for a busy node, and gets all messages */
-		protection_check_program(argv + program);
+		if (options.home == NULL || strcmp(options.home, "chosen") != 0) /* otherwise, the caller has checked it */
+			protection_check_program(argv + program);
 		protection_prepare();
 	}
 	outcome = register_with_node(&options);

@@ -20,6 +20,10 @@ static char exceptions[8192];
 static sigset_t original_mask, failure;
 static int first_filters;
 
+/* Each path takes at least 5 bytes of `exceptions`. */
+static const char *exception_options[sizeof(exceptions) / 5 + 1];
+static size_t exception_count;
+
 /* The guard compares paths without links. The file itself may not exist yet. */
 bool protection_add_exception(const char *path)
 {
@@ -35,7 +39,12 @@ bool protection_add_exception(const char *path)
 	for (const char *at = real; *at != '\0'; at++)
 		sprintf(exceptions + strlen(exceptions), "%02x", (unsigned char)*at);
 	strcat(exceptions, ",");
-	return true;
+	return asprintf((char **)&exception_options[exception_count++], "--protect-except=%s", real) > 0;
+}
+
+const char *const *protection_exception_options(void)
+{
+	return exception_options;
 }
 
 const char *protection_exceptions(void)
@@ -150,6 +159,8 @@ void protection_await(void)
 		is_protected = count_filters() > first_filters;
 	}
 	protection_cancel();
+	if (getenv("FULCRUM_NODES") != NULL && strchr(getenv("FULCRUM_NODES"), ',') != NULL)
+		setenv("FULCRUM_PARTS_PROTECTED", "1", true); /* for fulcrum-mpirun */
 	if (!is_protected)
 		tell_user("the job starts, but ", ask("job-state", "\"detail\"") ?: "it is unprotected: the node does not answer");
 	else if ((notice = ask("job-protection-notice", "\"notice\"")) != NULL)

@@ -10,6 +10,9 @@ bool protection_add_exception(const char *path);
 /* Returns the paths as the node reads them. */
 const char *protection_exceptions(void);
 
+/* Returns the paths as options of fulcrum-run, with NULL behind the last one. */
+const char *const *protection_exception_options(void);
+
 /*
  * Reads FULCRUM_PROTECT and FULCRUM_PROTECT_EXCEPT of a batch job. Returns the interval, or NULL if the job wants no
  * protection. After a warning about a bad value, it also returns NULL.

@@ -21,6 +21,7 @@ static void usage(FILE *to)
 {
 	fputs("usage: fulcrum-mpirun [--best] [--no-auto] [--other-clusters] [--portable | --native] [--spread]\n"
 	      "                      [--or-else-run] [--nodes LIST|N] [--mpi=NAME] [--settings]\n"
+	      "                      [--protect TIME [--protect-except PATH]...]\n"
 	      "                      MPIRUN-OPTIONS... PROG [ARGS...]\n"
 	      "       fulcrum-mpirun --rank [FLAGS...] PROG [ARGS...]\n"
 	      "Runs a job of Open MPI 4.1, Open MPI 5.0 or MPICH. Fulcrum can move each rank while the other\n"
@@ -30,6 +31,9 @@ static void usage(FILE *to)
 	      "                 home nodes. By default, the home node is this node, unless you name hosts\n"
 	      "  --nodes LIST|N start the ranks on these nodes, or on the N best, in a job network;\n"
 	      "                 the job can then give up each of its nodes\n"
+	      "  --protect TIME write a checkpoint at this interval; if one of its nodes dies, the job and its\n"
+	      "                 files continue from the last one\n"
+	      "  --protect-except PATH  leave this file or directory as it is at a restart\n"
 	      "  --no-auto      move ranks only on request\n"
 	      "  --other-clusters  let load balancing use other clusters\n"
 	      "  --portable, --native\n"
@@ -141,16 +145,35 @@ static _Noreturn void become_rank(const struct launch *launch)
 	become(&command, "");
 }
 
-/* Starts a job with a job network, whose first part runs this command again without --nodes. */
-static _Noreturn void become_job(const struct launch *launch, const char *nodes)
+/* Takes an option of fulcrum-run that concerns the whole job, with its value. Returns the number of its words. */
+static int take_job_option(char *const *words, struct words *job_options)
+{
+	static const char *const names[] = {"--nodes", "--protect", "--protect-except"};
+	size_t length = strcspn(*words, "=");
+
+	for (size_t i = 0; i < COUNT(names); i++) {
+		bool has_value = words[0][length] == '=';
+
+		if (strlen(names[i]) != length || strncmp(*words, names[i], length) != 0 || (!has_value && words[1] == NULL))
+			continue;
+		add_word(job_options, names[i]);
+		add_word(job_options, has_value ? *words + length + 1 : words[1]);
+		return has_value ? 1 : 2;
+	}
+	return 0;
+}
+
+/* Starts a job with a job network or with checkpoints, which runs this command again without these options. */
+static _Noreturn void become_job(const struct launch *launch, const struct words *job_options)
 {
 	struct words command = {0};
 
 	if (launch->spread || launch->is_rank || has_run_flag(launch, "--best") || has_run_flag(launch, "--or-else-run"))
-		die(EXIT_USAGE, "--nodes excludes --spread, --rank, --best and --or-else-run");
+		die(EXIT_USAGE, "--nodes and --protect exclude --spread, --rank, --best and --or-else-run");
 	add_word(&command, runner());
 	add_words(&command, launch->run_flags.at);
-	add_words(&command, (char *[]){"--nodes", (char *)nodes, "--", beside_this_program("fulcrum-mpirun"), NULL});
+	add_words(&command, job_options->at);
+	add_words(&command, (char *[]){"--", beside_this_program("fulcrum-mpirun"), NULL});
 	if (launch->mpi != NULL)
 		add_word(&command, formatted("--mpi=%s", launch->mpi->name));
 	add_words(&command, launch->run_flags.at);
@@ -162,15 +185,15 @@ int main(int argc, char **argv)
 {
 	const char *chosen = getenv("FULCRUM_MPIRUN");
 	struct launch launch = {.mpirun = chosen == NULL || *chosen == '\0' ? "mpirun" : chosen, .version = ""};
-	const char *nodes = NULL;
+	struct words job_options = {0};
 	bool only_print = false;
 	int taken = 1;
 
 	for (; taken < argc; taken++) {
-		if (strcmp(argv[taken], "--nodes") == 0 && taken + 1 < argc)
-			nodes = argv[++taken];
-		else if (strncmp(argv[taken], "--nodes=", strlen("--nodes=")) == 0)
-			nodes = argv[taken] + strlen("--nodes=");
+		int count = take_job_option(argv + taken, &job_options);
+
+		if (count > 0)
+			taken += count - 1;
 		else if (!parse_option(argv[taken], &launch, &only_print))
 			break;
 	}
@@ -179,8 +202,8 @@ int main(int argc, char **argv)
 		usage(stderr);
 		return EXIT_USAGE;
 	}
-	if (nodes != NULL && !only_print)
-		become_job(&launch, nodes);
+	if (job_options.count > 0 && !only_print)
+		become_job(&launch, &job_options);
 	if (launch.mpi == NULL)
 		recognise_mpi(&launch);
 	launch.mpi->handle_settings(&launch, only_print ? print_setting : set);

@@ -51,7 +51,9 @@ static void handle_common(const struct launch *launch, const char *components, s
 
 	handle_all(common, COUNT(common), handle);
 	/* Ranks without a node have no mailboxes. */
-	if (has_run_flag(launch, "--or-else-run"))
+	if (getenv("FULCRUM_PARTS_PROTECTED") != NULL)
+		handle((struct setting){"OMPI_MCA_btl", "tcp,self", "uses TCP, whose messages a checkpoint of several nodes contains"});
+	else if (has_run_flag(launch, "--or-else-run"))
 		handle((struct setting){"OMPI_MCA_btl", "dicom,tcp,self",
 					"connects ranks directly; uses TCP for ranks that no node manages"});
 	else

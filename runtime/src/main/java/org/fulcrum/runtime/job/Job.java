@@ -199,6 +199,11 @@ public record Job(
                 protection);
     }
 
+    /** Returns this part in the Slurm job of another part. */
+    public Job inBatchJobOf(Job other) {
+        return withSlurmId(other.slurmId);
+    }
+
     /** Returns the name of the file that receives the output after {@code --nohup}. */
     public String outputName() {
         return "fulcrum-" + id + ".out";

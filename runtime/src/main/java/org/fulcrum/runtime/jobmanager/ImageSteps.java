@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.jobmanager;
 
+import java.util.function.Function;
+import org.fulcrum.runtime.lifecycle.rules.PartPlacement;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -81,12 +84,12 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
 
     /** The first resume of a protected job is an event only if it fails. */
     @Override
-    public MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles) throws OperatorException {
+    public MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles, List<String> nodes) throws OperatorException {
         Caller runtime = Caller.runtimeOf(ports.self());
         StoreEntry entry = controlledEntry(id, runtime);
         Optional<Job> starting = entry.label().map(StoredJob::job).filter(job -> job.isProtected() && job.epoch() == 1);
         if (starting.isEmpty()) {
-            return resumeHere(entry, new JobRequest.Resume(id, ports.self(), acceptsChangedFiles, false), runtime);
+            return resumeHere(entry, new JobRequest.Resume(id, ports.self(), acceptsChangedFiles, false), runtime, _ -> nodes.stream().skip(1).map(List::of).toList());
         }
         MoveResult result = ports.engine().resume(entry, FIRST_RESUME);
         if (!result.succeeded()) {
@@ -96,6 +99,21 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
     }
 
     MoveResult resumeHere(StoreEntry entry, JobRequest.Resume request, Caller caller) throws OperatorException {
+        return resumeHere(entry, request, caller, this::placeParts);
+    }
+
+    private List<List<String>> placeParts(StoredJob label) {
+        return PartPlacement.of(
+                ports.self(),
+                label.memoryBytes(),
+                label.parts().stream().map(part -> new PartPlacement.Need(part.node(), part.memoryBytes())).toList(),
+                ports.site().openNodes().stream()
+                        .filter(node -> !node.isSilent())
+                        .map(node -> new PartPlacement.Room(node.name(), node.reading().demand() / node.reading().cpuCount(), node.reading().memoryAvailableBytes()))
+                        .toList());
+    }
+
+    private MoveResult resumeHere(StoreEntry entry, JobRequest.Resume request, Caller caller, Function<StoredJob, List<List<String>>> partNodes) throws OperatorException {
         // The lease does not know a directory that somebody has restored from a copy.
         long epoch = entry.label().map(label -> label.job().epoch()).orElse(Long.MAX_VALUE);
         // The last home of a checkpoint is usually dead, and must not delay the restart.
@@ -112,7 +130,7 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
                         new JobStorage.ResumeOptions(
                                 request.acceptsChangedFiles(),
                                 request.allowsCpuMismatch(),
-                                isAutomatic ? MoveCause.DRAIN : MoveCause.ORDER));
+                                isAutomatic ? MoveCause.DRAIN : MoveCause.ORDER, entry.label().filter(label -> !label.parts().isEmpty()).map(partNodes).orElse(List.of())));
         entry.label()
                 .ifPresent(label -> events.resumeEnded(
                         label.job().atNextHome(), ports.self(), result, isAutomatic ? "" : caller.toString()));

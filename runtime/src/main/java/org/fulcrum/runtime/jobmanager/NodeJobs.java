@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.jobmanager;
 
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.job.Protection;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -359,6 +363,16 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 .map(JobEntry::stage)
                 .filter(Set.of(JobEntry.Stage.ENDED, JobEntry.Stage.LOST)::contains)
                 .map(JobEntry.Stage.LOST::equals);
+    }
+
+    @Override
+    public MoveResult joinCheckpoint(Job part, CheckpointPeers peers) {
+        return protection().join(part, peers);
+    }
+
+    @Override
+    public MoveResult guardPart(Job part, Protection wanted, boolean isLate) {
+        return protectionStarts().guardPart(part, wanted, isLate);
     }
 
     @Override

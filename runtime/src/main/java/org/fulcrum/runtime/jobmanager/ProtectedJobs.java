@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.jobmanager;
 
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +53,7 @@ public final class ProtectedJobs {
     /** Returns the protection that a job has, or that it may still get. */
     private Optional<Protection> wantedBy(Job job) {
         return job.protection().stream()
-                .findFirst()
+.filter(_ -> job.position() == 0).findFirst()
                 .or(() -> starts.unguarded()
                         .of(job)
                         .filter(UnguardedJobs.Request::isRepeated)
@@ -60,6 +62,10 @@ public final class ProtectedJobs {
 
     /** Writes a checkpoint now, and counts the interval from its end. */
     MoveResult checkpoint(Job job) {
+        if (job.position() != 0) {
+            return new MoveResult.Refused(List.of(Obstacle.UNPROTECTED.blocker(
+                    "all parts of a job get their checkpoint together; use `fulcrum checkpoint " + Job.wholeId(job.id()) + "`")));
+        }
         MoveResult result = write(job);
         if (wantedBy(job).isPresent()) {
             ports.controller().attempted(job, JobOperation.PROTECTION, asStep(result));
@@ -67,9 +73,17 @@ public final class ProtectedJobs {
         return result;
     }
 
+    /** Writes the image of a further part, for the node of the first part. */
+    MoveResult join(Job part, CheckpointPeers peers) {
+        return slurmRefusal(part).orElseGet(() -> ports.engine().joinCheckpoint(part, peers));
+    }
+
+    private Optional<MoveResult> slurmRefusal(Job job) {
+        return slurm.checkpointObstacle(job).map(cause -> new MoveResult.Refused(List.of(Obstacle.SLURM.blocker(cause))));
+    }
+
     private MoveResult write(Job job) {
-        return slurm.checkpointObstacle(job)
-                .<MoveResult>map(cause -> new MoveResult.Refused(List.of(Obstacle.SLURM.blocker(cause))))
+        return slurmRefusal(job)
                 .or(() -> wantedBy(job).filter(_ -> !job.isProtected()).map(wanted -> starts.protectLate(job, wanted)))
                 .orElseGet(() -> ports.engine().checkpoint(job));
     }
@@ -129,8 +143,7 @@ public final class ProtectedJobs {
     /** Reads the state of a running job's guard. */
     ProtectionState stateOf(Job job) {
         JobStatus status = ports.controller().status(job.id());
-        return new ProtectionState(
-                job.isProtected() ? ports.moves().checkpoints().statusOf(job) : Optional.empty(),
+        return new ProtectionState( job.isProtected() && job.position() == 0 ? ports.moves().checkpoints().statusOf(job) : Optional.empty(),
                 status.runningAs(job)
                         .flatMap(_ -> status.lastAttempt(JobOperation.PROTECTION))
                         .flatMap(LastAttempt::failure)
@@ -140,7 +153,7 @@ public final class ProtectedJobs {
 
     /** Returns the number of protected jobs whose home is this node. */
     public long count() {
-        return ports.jobs().running().stream().filter(Job::isProtected).count();
+        return ports.jobs().running().stream().filter(job -> job.isProtected() && job.position() == 0).count();
     }
 
     /** Returns the number of those that have got no usable checkpoint for three of their intervals. */

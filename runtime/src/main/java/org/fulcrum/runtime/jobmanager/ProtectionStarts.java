@@ -78,7 +78,7 @@ public final class ProtectionStarts {
                 .jobOf(launcherPid)
                 .filter(found -> found.firstPid() == launcherPid
                         && found.keeperPid() == 0
-                        && (found.isOfSlurm() || !found.isPart())
+                        && found.position() == 0
                         && !slurm.forbids(found))
                 .orElseThrow(
                         () -> new OperatorException(
@@ -130,6 +130,13 @@ public final class ProtectionStarts {
         return result;
     }
 
+    /** Gives a further part its guard, unless an earlier attempt has done that. */
+    MoveResult guardPart(Job part, Protection wanted, boolean isLate) {
+        return part.isProtected()
+                ? new MoveResult.Moved(new MoveCost(ports.self(), Job.CHECKPOINT, 0, 0, 0))
+                : moveBelowKeeper(part, wanted, isLate ? LATE_START : START);
+    }
+
     /** The streams of a job and its terms in Slurm do not change. Any other obstacle may pass. */
     private void noteFailure(Job job, Protection wanted, MoveResult failure) {
         boolean isFinal = failure instanceof MoveResult.Refused(List<Reason> reasons)
@@ -150,31 +157,38 @@ public final class ProtectionStarts {
         try {
             result = store(job, wanted, options, warnings);
             // A job in doubt may still become a stored job, which needs its ticket.
-            if (!result.succeeded()
-                    && ports.controller().status(job.id()).copy().isEmpty()) {
+            if (!result.succeeded() && job.position() == 0 && ports.controller().status(job.id()).copy().isEmpty()) {
                 slurm.cancel(job);
             }
         } finally {
             ports.controller().release(job.id(), JobOperation.ORDER);
         }
         if (result.succeeded()) {
-            warnings.stream()
+ warnings.stream().filter(_ -> job.position() == 0)
                     .filter(warning -> isOneOf(Set.of(Obstacle.DESCRIPTOR, Obstacle.KEYS), warning))
                     .forEach(warning ->
                             noticesByJob.merge(job.id(), warning.text(), (first, next) -> first + "; " + next));
-            if (!warnings.isEmpty() || options.equals(LATE_START)) {
+            if (!warnings.isEmpty() || options.equals(LATE_START) && job.position() == 0) {
                 events.protectionBegun(job, warnings);
             }
-            if (!job.isOfSlurm()) { // under Slurm, the proxy asks for the resume
+            if (!job.isOfSlurm() || job.position() != 0) { // under Slurm, the proxy asks for the resume
                 images.resumeNewJob(job.id());
             }
         }
         return result;
     }
 
+    /** The further parts come first, because the first part starts the programs. */
     private MoveResult store(Job job, Protection wanted, JobMoves.Options options, List<Reason> warnings) {
         try {
-            return ports.engine().move(job.with(slurm.begin(job, wanted)), Job.STORAGE, options, warnings::add);
+            Job guarded = job.with(job.position() == 0 ? slurm.begin(job, wanted) : wanted);
+            if (job.hasPeers() && job.position() == 0) {
+                MoveResult others = ports.moves().checkpoints().guardFurtherParts(guarded, options.equals(LATE_START));
+                if (!others.succeeded()) {
+                    return others;
+                }
+            }
+            return ports.engine().move(guarded, Job.STORAGE, options, warnings::add);
         } catch (SlurmException | OperatorException e) {
             return refused(Obstacle.BUSY, Failures.describe(e));
         } catch (IOException e) {

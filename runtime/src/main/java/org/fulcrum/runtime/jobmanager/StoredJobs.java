@@ -73,7 +73,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                 null,
                 null,
                 List.of(),
-                new JobRow.Checkpoint(JobListing.time(label.storedMillis()), label.fileBytes()));
+                new JobRow.Checkpoint(JobListing.time(label.storedMillis()), label.wholeFileBytes()));
     }
 
     List<JobRow> rowsOf(List<StoreEntry> jobs, Visibility view) {
@@ -105,7 +105,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
         JobRow.Stored image = new JobRow.Stored(
                 JobListing.time(storedMillis(entry)),
                 entry.label().map(StoredJob::node).orElse(""),
-                entry.label().map(StoredJob::fileBytes).orElse(0L),
+                entry.label().map(StoredJob::wholeFileBytes).orElse(0L),
                 entry.label().filter(StoredJob::resumesAutomatically).isPresent(),
                 isInDoubt || present.contains(lease.node()) ? lease.node() : "");
         String detail;
@@ -141,9 +141,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                 List.of(),
                 job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), AwayUsage.NONE) : null,
                 null,
-                image,
-                JobRow.partsOf(job),
-                null);
+                image, JobRow.partsOf(job, entry.label().filter(label -> !label.parts().isEmpty()).isPresent() ? JobRow.STORED : JobRow.UNREACHABLE), null);
     }
 
     private static boolean hasRestartedTooOften(StoreEntry entry) {

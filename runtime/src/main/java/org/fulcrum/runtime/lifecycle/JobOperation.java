@@ -27,7 +27,7 @@ public enum JobOperation {
     /** Checks the ticket and the remaining time of a running Slurm job. */
     TIME_CHECK(Subject.RUNNING_JOB, 1, 5, 5),
     /** Writes a checkpoint that is due. More than two at once would only lengthen each other's pauses. */
-    PROTECTION(Subject.RUNNING_JOB, 2, 0, 0),
+    PROTECTION(Subject.RUNNING_JOB, 2, 1, 60),
     /** Stores or resumes all parts of a job, on its leader. */
     PART_TRANSFER(Subject.NONE),
 

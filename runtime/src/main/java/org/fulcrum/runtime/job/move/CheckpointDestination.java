@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.job.move;
 
+import java.util.stream.Stream;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+import org.fulcrum.runtime.job.store.CheckpointHome;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -32,25 +36,39 @@ import org.jspecify.annotations.Nullable;
 /**
  * The next checkpoint of a protected job, as the destination of a move without a commit. Rounds store the changed
  * memory while the job runs. In the pause, the guard begins an undo log, and the rest goes into buffers. The previous
- * checkpoint counts until {@link #complete}.
+ * checkpoint counts until {@link #complete}. The parts of a multi-node job take these steps together.
  */
 public final class CheckpointDestination extends ImageDestination {
     private final GuardRecord record;
     private final Guard guard;
-    private final JobIncrements increments;
+    private final CheckpointPeers peers;
+ private final CheckpointHome home;
+ private final int position;
+ private final JobIncrements increments;
     private @Nullable CheckpointDraft files;
     private long offeredBytes;
     private long frozenMillis;
+
+/** The labels of the parts whose checkpoint this node knows to be complete. */
+ private List<StoredJob> committed = List.of();
 
     /** Whether the increments describe the files of the present label. */
     private boolean hasValidIncrements = true;
 
     /** Checks the checkpoint directory. */
-    public CheckpointDestination(JobContext context, Job job, GuardRecord record) throws IOException {
+    public CheckpointDestination(JobContext context, Job job, GuardRecord record, CheckpointPeers peers) throws IOException {
         super(context, job);
         this.record = record;
         guard = context.guards().connect(record);
-        increments = context.increments().take(record.keeper());
+        this.peers = peers;
+        home = peers.leader().orElse(homeOf(record));
+        position = job.position();
+        increments = context.increments().take(record.keeper(), home.image());
+    }
+
+    /** Describes the copy of a job or of its first part. */
+    public static CheckpointHome homeOf(GuardRecord record) {
+        return new CheckpointHome(record.moveId(), record.image(), record.epoch());
     }
 
     @Override
@@ -73,15 +91,28 @@ public final class CheckpointDestination extends ImageDestination {
     @Override
     public void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException {
         MoveRecord move = handover.record();
-        Draft draft = beginDraft(record.image(), move, preflight, progress);
+        Draft draft = beginDraft(position == 0 ? open(home.image()) : open(home.image()).ofPart(position), move, preflight, progress);
+        if (position != 0) {
+            draft.directory().createForPart();
+        }
         boolean unusedWhole = guard.sync(); // so the pause need not wait for the job's earlier writes
         hasValidIncrements = false;
-        files = new CheckpointDraft(draft.directory(), record.epoch(), context.agentOf(move.user(), 0));
+        files = new CheckpointDraft(draft.directory(), home.epoch(), context.agentOf(move.user(), 0));
         long trackedBytes = increments.storeRounds(
                 files.pages(),
                 JobPrecopy.largeProcesses(context, preflight, handover, progress.timing()),
                 () -> context.home().members(move.job()));
         files.image().prepare(Math.max(0, offeredBytes - Math.max(trackedBytes, increments.storedBytes())));
+    }
+
+    @Override
+    public void awaitPeers() throws IOException {
+        List<Reason> unusedBlockers = peers.meet(List.of(), false);
+    }
+
+    @Override
+    public List<Reason> shareBlockers(List<Reason> own) throws IOException {
+        return peers.meet(own, true);
     }
 
     @Override
@@ -93,13 +124,29 @@ public final class CheckpointDestination extends ImageDestination {
     public void receive(FrozenJob job, List<Relay> relays, LongConsumer progress) throws IOException {
         CheckpointDraft begun = Objects.requireNonNull(files);
         frozenMillis = System.currentTimeMillis();
-        requireWhole(guard.beginLog(begun.number()));
-        PageIndex index = increments.storeRest(begun.pages(), job, progress);
+        beginLog(begun.number());
         beginImage(begun.image(), job);
+        meetInPause(); // no part may change a file before all parts have noted its version
+        PageIndex index = increments.storeRest(begun.pages(), job, progress);
         if (!index.files().isEmpty()) {
             begun.image().writeRecord(PageIndex.ENTRY, NumberedCodec.encode(index));
         }
         job.writeTo(begun.image(), relays, progress);
+    }
+
+    /** The log must begin after all parts have flushed their files, and before any part reports its open files. */
+    private void beginLog(long number) throws IOException {
+        requireWhole(position == 0 || guard.follow(home.moveId()));
+        meetInPause();
+        requireWhole(position != 0 || guard.beginLog(number));
+        meetInPause();
+        if (position != 0) {
+            boolean unusedWhole = guard.beginLog(number); // only the first guard knows the cause of a failure
+        }
+    }
+
+    private void meetInPause() throws IOException {
+        List<Reason> unusedBlockers = peers.meet(List.of(), true);
     }
 
     private void requireWhole(boolean isWhole) throws JobRefused {
@@ -123,26 +170,63 @@ public final class CheckpointDestination extends ImageDestination {
                 List.of(facts),
                 increments.finish(written.pages(), number));
         context.reached(JobFaultPoint.JOB_CHECKPOINT_WRITTEN);
-        // A node that takes the lease later removes the draft of the label first.
-        draft().directory().writeLabel(label, store.keys().current(), () -> {
-            if (!guard.syncForCommit()) {
-                throw new IllegalStateException(guard.state().cause());
-            }
-            written.keep();
-        });
-        requireWhole(guard.protect());
-        context.guards().noteCheckpoint(record.moveId(), frozenMillis, label.fileBytes());
+        if (position != 0) {
+            draft().directory().syncForPart();
+            requireWhole(guard.syncForCommit());
+        }
+        commit(label, written);
         written.close();
         CheckpointFiles all = draft().directory().checkpointFiles();
         all.removeUnused(facts);
-        all.removePageFilesBut(record.epoch(), label.pageFiles());
+        all.removePageFilesBut(home.epoch(), label.pageFiles());
         increments.rest();
         hasValidIncrements = true;
+        return committed.stream().mapToLong(CheckpointDestination::newBytesOf).sum();
+    }
+
+    /** The files stay unless the commit has certainly failed. */
+    private void commit(StoredJob own, CheckpointDraft written) throws IOException {
+        committed = List.of(own);
+        written.setKept(position != 0);
+        try {
+            peers.commit(own, label -> writeLabel(label, written));
+        } catch (CheckpointPeers.NotCommitted e) {
+            written.setKept(false);
+            throw e;
+        }
+        context.guards().noteCheckpoint(record.moveId(), frozenMillis, committed.stream().mapToLong(StoredJob::fileBytes).sum());
+    }
+
+    /** A node that takes the lease later removes the draft of the label first. */
+    private void writeLabel(StoredJob label, CheckpointDraft written) throws IOException {
+        try {
+            draft().directory().writeLabel(label, store.keys().current(), () -> {
+                if (!guard.syncForCommit()) {
+                    throw new IllegalStateException(guard.state().cause());
+                }
+                written.setKept(true);
+            });
+        } catch (IOException | RuntimeException e) {
+            throw written.isKept() ? new IOException(Failures.describe(e), e) : new CheckpointPeers.NotCommitted(Failures.describe(e));
+        }
+        requireWhole(guard.protect());
+        committed = Stream.concat(Stream.of(label), label.parts().stream()).toList();
+    }
+
+    private static long newBytesOf(StoredJob label) {
         return label.seal().fileBytes()
                 + label.pageFiles().stream()
-                        .filter(file -> file.number() == number)
+                        .filter(file -> file.number() == label.imageNumber())
                         .mapToLong(file -> file.seal().fileBytes())
                         .sum();
+    }
+
+    /** Returns what the parts would miss of their local files after a restart. Must follow {@link #complete}. */
+    public List<Reason> restartWarnings() {
+        return committed.stream()
+                .flatMap(label -> label.restartWarnings().stream())
+                .map(Obstacle.SCRATCH::warning)
+                .toList();
     }
 
     /** Returns the id under which the freeze was recorded; empty before that. */
@@ -166,7 +250,7 @@ public final class CheckpointDestination extends ImageDestination {
     @Override
     public void close() {
         if (hasValidIncrements) {
-            context.increments().putBack(record.keeper(), increments);
+            context.increments().putBack(record.keeper(), home.image(), increments);
         } else {
             increments.close();
         }

@@ -107,11 +107,6 @@ abstract class ImageDestination implements JobDestination {
         return beginsProtection || leavesJobAtHome();
     }
 
-    /** Returns what a job that stays on this node would miss of its local files after a restart from the image. */
-    public List<Reason> restartWarnings() {
-        return restartWarnings;
-    }
-
     @Override
     public boolean isWaiting() {
         return witness.filter(JobLink::isWaiting).isPresent();
@@ -159,10 +154,14 @@ abstract class ImageDestination implements JobDestination {
                 : FileAnswers.imageBlockers(context, agent.user(), running.imageServers());
     }
 
-    /** Begins an image in the directory with a name. */
-    Draft beginDraft(String name, MoveRecord record, JobPreflight preflight, MoveProgress progress) throws IOException {
-        draft = new Draft(
-                record, store.open(agent, name), AccountGroups.of(record.user().uid()), preflight.agent(), progress);
+    /** Returns the directory of an image. */
+    ImageDirectory open(String name) {
+        return store.open(agent, name);
+    }
+
+    /** Begins an image in a directory. */
+    Draft beginDraft(ImageDirectory directory, MoveRecord record, JobPreflight preflight, MoveProgress progress) throws IOException {
+        draft = new Draft(record, directory, AccountGroups.of(record.user().uid()), preflight.agent(), progress);
         return draft;
     }
 
@@ -226,7 +225,7 @@ abstract class ImageDestination implements JobDestination {
                 seal,
                 checkpoint,
                 pageFiles,
-                restartWarnings.stream().map(Reason::text).toList());
+                restartWarnings.stream().map(Reason::text).toList(), List.of());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job.move;
 
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +20,20 @@ public interface JobCheckpoints {
      */
     record Status(boolean isUsable, long millis, long bytes, String cause) {}
 
-    /** Writes a checkpoint of a protected job, and waits for the result. The job continues in any case. */
+    /** The cause with which a job with several parts withdraws its checkpoint before one of them moves. */
+    String PART_MOVES = "one of its parts has moved, and its next checkpoint follows when all parts run";
+
+    /**
+     * Writes a checkpoint of a protected job, and waits for the result. The job continues in any case. The first of
+     * several parts leads a checkpoint of all parts.
+     */
     MoveResult take(Job job);
+
+    /** Like {@link #take}, for a further part. */
+    MoveResult join(Job part, CheckpointPeers peers);
+
+    /** Gives the further parts of a job their guards. With {@code isLate}, their programs may have started. */
+    MoveResult guardFurtherParts(Job first, boolean isLate);
 
     /** Returns the protection of a job that runs on this node. Does not wait. */
     Optional<Status> statusOf(Job job);

@@ -37,6 +37,14 @@ public interface JobDestination extends FileTarget, AutoCloseable {
     /** Begins the move, whose first record is stored. May copy memory while the job runs. */
     void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException;
 
+    /** Precedes each freeze. Waits for the other parts of the job, if they must be frozen at the same time. */
+    default void awaitPeers() throws IOException {}
+
+    /** Follows each freeze. Returns the blockers of all parts that are frozen together. */
+    default List<Reason> shareBlockers(List<Reason> own) throws IOException {
+        return own;
+    }
+
     /** Returns the parts of the frozen job that have arrived already. */
     HeadStart headStart(Examination frozen);
 

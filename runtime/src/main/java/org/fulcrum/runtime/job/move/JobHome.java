@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.job.move;
 
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.job.Protection;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +62,12 @@ public interface JobHome {
 
     /** Returns how a job has ended on this node; empty if it has not. True means that the job was lost. */
     Optional<Boolean> endOf(String jobId);
+
+    /** Writes the image of a further part for a checkpoint that the node of the first part leads. */
+    MoveResult joinCheckpoint(Job part, CheckpointPeers peers);
+
+    /** Gives a further part its guard. With {@code isLate}, the part's programs may have started. */
+    MoveResult guardPart(Job part, Protection wanted, boolean isLate);
 
     /** Records a part that has started on this node, and marks its processes. */
     void started(Job part);

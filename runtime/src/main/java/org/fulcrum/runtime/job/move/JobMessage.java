@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.job.move;
 
+import org.fulcrum.runtime.job.Protection;
+import org.fulcrum.runtime.job.store.CheckpointHome;
+
 import java.util.List;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -201,6 +204,34 @@ public sealed interface JobMessage {
      * {@link Elsewhere}.
      */
     record Listens(String jobId, String host, int port) implements JobMessage {}
+
+    /**
+     * Puts a further part below a keeper and a guard. The answer is {@link Done} or {@link PartRefused}.
+     *
+     * @param isLate whether the part's programs may have started
+     */
+    record GuardPart(String jobId, Protection wanted, boolean isLate) implements JobMessage {}
+
+    /** Begins a checkpoint of a further part. {@link Done}, each {@link Barrier} and {@link PartLabel} follow. */
+    record JoinCheckpoint(String jobId, CheckpointHome home) implements JobMessage {}
+
+    /** A further part has reached the next step of a checkpoint. The answer has the blockers of all parts. */
+    record Barrier(List<Reason> blockers) implements JobMessage {}
+
+    /** The encoded label of a further part's image. The answer {@link Done} follows the commit. */
+    record PartLabel(byte[] label) implements JobMessage {}
+
+    /** Builds a further part from its encoded label. The answer is {@link PartBuilt}. */
+    record RestartPart(byte[] label, CheckpointHome home, boolean allowsCpuMismatch) implements JobMessage {}
+
+    /** The route of a part that is built and frozen. */
+    record PartBuilt(PartRoute route) implements JobMessage {}
+
+    /** The routes of all parts. The answer {@link Done} gets another one after the commit, which is answered too. */
+    record Routes(List<PartRoute> routes) implements JobMessage {}
+
+    /** Replaces any message of a common checkpoint or restart, and ends it for all parts. */
+    record PartRefused(Reason blocker) implements JobMessage {}
 
     /** A step has succeeded. */
     record Done() implements JobMessage {}

@@ -146,8 +146,9 @@ public final class JobMove {
 
     private List<Reason> freezeAndHandOver(Handover handover) throws IOException, MoveFailed {
         preflight.awaitMoment(progress);
-        progress.failIfCancelled();
-        progress.phase(MovePhase.FREEZE);
+        destination.awaitPeers();
+ progress.failIfCancelled();
+ progress.phase(MovePhase.FREEZE);
         progress.programFrozen();
         try (JobFreeze freeze = new JobFreeze(context, handover)) {
             Set<Integer> members = freeze.freeze();
@@ -158,7 +159,7 @@ public final class JobMove {
             Examination found = preflight.examineFrozen(members);
             try {
                 frozenReasons = found.reasons();
-                List<Reason> blockers = blockers(frozenReasons);
+                List<Reason> blockers = destination.shareBlockers(blockers(frozenReasons));
                 if (!blockers.isEmpty()) {
                     return blockers;
                 }

@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.job.move;
 
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNET;
+
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
@@ -45,9 +48,18 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
                     .start(
                             root,
                             keeper,
-                            new Guards.Owner(move.job(), move.user(), move.moveId(), imageOf(move)),
+                            owner(),
                             settings(lease));
         }
+    }
+
+    private Guards.Owner owner() {
+        return new Guards.Owner(move.job(), move.user(), move.moveId(), imageOf(move));
+    }
+
+    /** Returns whether this copy has the job's lease and undo log. A further part follows the first part. */
+    private boolean hasLease() {
+        return move.job().isProtected() && move.job().position() == 0;
     }
 
     private Guard.Settings settings(ImageLease lease) throws JobRefused {
@@ -68,10 +80,14 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
      * The image has the files of the job's private directories. A scratch directory that nodes share needs the undo
      * log.
      */
-    private void watch(Guard guard) {
-        move.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
+    private void ignoreScratch(Guard guard) {
+ move.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
         move.copy().inPlace().forEach(facts -> facts.scratchDirectories().forEach(guard::ignore));
-        if (context.home().batchSystemOf(move.job()).mayRestartJob()) {
+ }
+
+ private void watch(Guard guard) {
+ ignoreScratch(guard);
+ if (context.home().batchSystemOf(move.job()).mayRestartJob()) {
             guard.deferEnd();
         }
         guard.watch(move.job().firstPid());
@@ -94,7 +110,10 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
     /** Creates what the guard of a new copy needs in the checkpoint directory. */
     @Override
     public void beforePrepared() throws IOException {
-        if (move.job().isProtected() && move.image().isEmpty()) {
+        if (move.job().hasPeers()) { // a restart of several parts begins its log before the commit
+            context.guards().ofMove(move.moveId()).map(context.guards()::connect).ifPresent(this::ignoreScratch);
+        }
+        if (hasLease() && move.image().isEmpty()) {
             try (UserAgent agent = context.agentOf(move.user(), 0)) {
                 ImageDirectory directory = context.store().open(agent, imageOf(move));
                 directory.create(new ImageLease(ImageLease.Stage.WITHDRAWN, move.moveId(), context.self()));
@@ -113,15 +132,25 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
         Guard guard = context.guards().connect(record);
         try {
             watch(guard);
-            if (!move.image().isEmpty()
-                    && guard.state().equals(new Guard.State(false, ""))
-                    && !(guard.beginLog(CheckpointFiles.firstNumberIn(move.job().epoch())) && guard.protect())) {
+            if (hasLease() && !move.image().isEmpty() && guard.state().equals(new Guard.State(false, "")) && !protectImage(guard)) {
                 context.guards().noteCheckpoint(move.moveId(), 0, 0); // so the next checkpoint begins at once
             }
         } catch (IllegalStateException ended) {
             record.keeper().signal(SIGKILL);
             record.keeper().awaitEnd(-1);
         }
+    }
+
+    /** The images of parts that have hibernated one by one are no checkpoint. Their guard then has no log. */
+    private boolean protectImage(Guard guard) {
+        if (!move.job().hasPeers()) {
+            return guard.beginLog(CheckpointFiles.firstNumberIn(move.job().epoch())) && guard.protect();
+        }
+        boolean isProtected = guard.protect();
+        if (!isProtected) {
+            guard.withdraw("");
+        }
+        return isProtected;
     }
 
     /** Lets the runtime stop the processes of a job. */
@@ -150,22 +179,21 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
     /** Precedes the commit of a move. Otherwise, the job could also restart from its checkpoint. */
     @Override
     public void beforeCommit() {
-        context.guards().of(move.job()).ifPresent(guard -> guard.withdraw("a move of the job has failed"));
+        context.guards().of(move.job()).ifPresent(guard -> guard.withdraw(move.job().hasPeers() ? JobCheckpoints.PART_MOVES : "a move of the job has failed"));
     }
 
     /** Gives a running job a new guard. Its log begins with the next checkpoint. */
     public void replaceGuard(GuardRecord record) throws IOException {
         try (Agent root = Agent.start(context.programs());
                 UserAgent agent = context.agentOf(move.user(), 0)) {
-            Optional<ImageLease> lease = context.store()
-                    .open(agent, record.image())
-                    .lease()
-                    .filter(found -> found.move().equals(move.moveId()));
+            Optional<ImageLease> lease = hasLease() ? context.store().open(agent, record.image()).lease().filter(found -> found.move().equals(move.moveId()))
+ : Optional.of(new ImageLease(ImageLease.Stage.WITHDRAWN, move.moveId(), context.self()));
             if (lease.isEmpty()) {
                 record.keeper().signal(SIGKILL);
                 return;
             }
-            context.guards().replace(root, move.user(), record, settings(lease.get()));
+            context.networkOf(move.job()).ifPresent(network -> root.enter(network.namespace().caretaker().pid(), CLONE_NEWNET | CLONE_NEWNS));
+            context.guards().replace(root, owner(), record, settings(lease.get()));
         }
         context.guards().of(move.job()).ifPresent(guard -> {
             guard.withdraw("its guard was killed");

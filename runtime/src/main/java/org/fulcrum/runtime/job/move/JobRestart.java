@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job.move;
 
+import java.util.stream.IntStream;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +33,10 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
     /** A guard renews its lease six times per timeout. This share also covers one late renewal. */
     private static final int RUNNING_SHARE_OF_LEASE = 3;
 
-    private static final long MIN_RUNNING_MILLIS = 8_000;
+    /** Half of the margin after which another node takes the lease. */
+ private static final int FLUSHING_SHARE_OF_LEASE = 8;
+
+ private static final long MIN_RUNNING_MILLIS = 8_000;
 
     /**
      * Returns the notes of the rollbacks, which a refused resume keeps for the next one. From now on, the label has the
@@ -104,8 +109,7 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         Rollback.Options options = new Rollback.Options(
                 stopMillis(crash),
                 path -> FileCalls.mayBeStale(agent, path),
-                crash.isNodeOff(),
-                acceptsChangedFiles,
+                areAllHomesOff(files, crash), acceptsChangedFiles,
                 Duration.ofMillis(label.checkpoint().getFirst().leaseMillis()),
                 (path, end) -> batchSystem.hasWrittenLast(agent, path, end));
         String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
@@ -114,7 +118,7 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
                     files.logs().stream().filter(number -> number >= firstLog).toList());
             notes.add(
                     RollbackNotes.Kind.RESTART,
-                    "the job has died on " + label.node() + ", and repeats about "
+                    "the job has died on " + homes() + ", and repeats about "
                             + Math.ceilDiv(lostMillis(files, crash), 1_000) + " s of work from its checkpoint of "
                             + Instant.ofEpochMilli(label.storedMillis()).truncatedTo(ChronoUnit.SECONDS));
             if (rollback.keepRemoved(kept)) {
@@ -128,12 +132,27 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         }
     }
 
+    private String homes() {
+        return label.parts().isEmpty() ? label.node() : "one of its " + (label.parts().size() + 1) + " nodes";
+    }
+
+    /** A fenced node has its note beside the label. */
+    private boolean areAllHomesOff(CheckpointFiles files, CheckpointFiles.Crash crash) {
+        return label.parts().isEmpty()
+                ? crash.isNodeOff()
+                : IntStream.rangeClosed(0, label.parts().size())
+                        .allMatch(position -> position == 0 && crash.isNodeOff() || files.isPartOff(position, label.job().epoch()));
+    }
+
     /**
      * Returns the time after which the job has written nothing. On a node that has only lost the checkpoint directory,
      * the job has run until the end of its lease. A node that has failed has stopped soon after its last renewal.
      */
     private long stopMillis(CheckpointFiles.Crash crash) {
         long leaseMillis = label.checkpoint().getFirst().leaseMillis();
+        if (!label.parts().isEmpty()) { // the surviving parts flush their files when the lease ends
+            return crash.leaseEndMillis() + leaseMillis / FLUSHING_SHARE_OF_LEASE;
+        }
         boolean hasSurvived = !crash.isNodeOff()
                 && (label.node().equals(context.self())
                         || context.home().otherNodes().contains(label.node()));

@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.job.move;
 
+import org.fulcrum.runtime.job.store.RestartPeers;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.job.store.CheckpointHome;
+
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 
 import java.io.IOException;
@@ -57,7 +61,8 @@ public final class JobResume {
     private final MoveRecords records;
     private final StoreEntry entry;
     private final StoredJob label;
-    private final List<Reason> warnings = new ArrayList<>();
+    private final RestartPeers peers;
+ private final List<Reason> warnings = new ArrayList<>();
 
     /** The work between the taking of the lease and the commit. */
     private interface Preparation {
@@ -65,7 +70,8 @@ public final class JobResume {
     }
 
     /** Prepares the work on an entry. */
-    public JobResume(JobContext context, Handovers handovers, MoveRecords records, StoreEntry entry) throws JobRefused {
+    public JobResume(JobContext context, Handovers handovers, MoveRecords records, StoreEntry entry, RestartPeers peers) throws JobRefused {
+ this.peers = peers;
         this.context = context;
         this.handovers = handovers;
         this.records = records;
@@ -92,7 +98,7 @@ public final class JobResume {
                         .toList());
             }
             warnings.addAll(reasons);
-            label.restartWarnings().forEach(text -> warnings.add(Obstacle.SCRATCH.warning(text)));
+            Stream.concat(Stream.of(label), label.parts().stream()).flatMap(part -> part.restartWarnings().stream()).forEach(text -> warnings.add(Obstacle.SCRATCH.warning(text)));
             Optional<Reason> failure =
                     takeOut(presentUser(), (root, agent, handover) -> build(root, agent, handover, options, progress));
             progress.programResumed();
@@ -151,26 +157,29 @@ public final class JobResume {
         progress.jobMeasured(label.memoryBytes(), label.fileBytes());
         progress.phase(MovePhase.STREAM);
         Set<String> recreated = new HashSet<>();
-        if (label.job().isProtected()) {
+        if (label.job().isProtected() && label.job().position() == 0) {
             RollbackNotes notes = new JobRestart(context, agent, entry, label)
                     .prepare(handover.record(), options.acceptsChangedFiles(), progress);
             warnings.addAll(notes.warnings());
             recreated.addAll(notes.of(RollbackNotes.Kind.RECREATED));
         }
+        for (StoredJob part : label.parts()) { // a changed file must keep the whole job stored
+            try (UserAgent reading = new UserAgent(root.fork(0, 0, SIGCHLD), agent.user(), 0);
+                    SealedReader reader = context.store().open(reading, entry.name()).ofPart(part.job().position()).read(part, _ -> {})) {
+                checkFiles(agent, reader, options, recreated);
+            }
+        }
+        MoveRecord record = handover.record();
+        peers.begin(new CheckpointHome(record.moveId(), record.image(), record.job().epoch()));
         BlockObserver observer = bytes -> {
             progress.requireWanted();
             progress.bytesDone(bytes);
         };
         try (UserAgent reading = new UserAgent(root.fork(0, 0, SIGCHLD), agent.user(), 0);
-                SealedReader reader = context.store()
-                        .open(reading, entry.name())
-                        .read(
-                                label,
+                SealedReader reader = imagesOf(reading).read(label,
                                 bytes -> observer.reached(
                                         label.fileBytes() - label.seal().fileBytes() + bytes))) {
-            NumberedCodec.decode(FileVersions.class, reader.readRecord(FileVersions.ENTRY))
-                    .check(agent, options.acceptsChangedFiles(), inode -> recreated.contains(Long.toString(inode)))
-                    .forEach(warnings::add);
+            checkFiles(agent, reader, options, recreated);
             JobParticipants participants = JobParticipants.of(context, handover.record());
             participants.prepareAncestor(root);
             EarlyProcesses.Confinement confinement = keeper -> {
@@ -181,17 +190,35 @@ public final class JobResume {
                     label,
                     reader,
                     new PageFileReader.Place(
-                            root, confinement, agent, context.store().open(agent, entry.name()), observer))) {
+                            root, confinement, agent, imagesOf(agent), observer))) {
                 new NewCopy(context, records, root, handover, participants)
-                        .build(reader, pages, pages::closeCopies, () -> beginCommit(progress));
+                        .build(reader, pages, pages::closeCopies, () -> {
+ peers.meet(record.moveId(), progress::requireWanted);
+ beginCommit(progress);
+ });
             }
             handover.copy().resets().stream()
                     .map(ConnectionResets::describe)
                     .distinct()
                     .map(Obstacle.RESET::warning)
                     .forEach(warnings::add);
-            context.guards().noteCheckpoint(handover.record().moveId(), label.storedMillis(), label.fileBytes());
+            context.guards().noteCheckpoint(handover.record().moveId(), label.storedMillis(), label.wholeFileBytes());
         }
+    }
+
+    private ImageDirectory imagesOf(UserAgent agent) throws JobRefused {
+        ImageDirectory directory = context.store().open(agent, imageName());
+        return peers.leader().isPresent() ? directory.ofPart(label.job().position()) : directory;
+    }
+
+    private String imageName() {
+        return peers.leader().map(CheckpointHome::image).orElse(entry.name());
+    }
+
+    private void checkFiles(UserAgent agent, SealedReader image, JobStorage.ResumeOptions options, Set<String> recreated) throws IOException {
+        NumberedCodec.decode(FileVersions.class, image.readRecord(FileVersions.ENTRY))
+                .check(agent, options.acceptsChangedFiles(), inode -> recreated.contains(Long.toString(inode)))
+                .forEach(warnings::add);
     }
 
     private static void beginCommit(MoveProgress progress) throws IOException {
@@ -222,8 +249,7 @@ public final class JobResume {
                 label.job().atNextHome(),
                 user,
                 new ProcessTerms(terms.kind(), terms.automatic(), terms.otherSites()),
-                MoveRecord.Copy.of(ProcessId.NONE, List.of()),
-                entry.name()));
+                MoveRecord.Copy.of(ProcessId.NONE, List.of()), imageName()));
         Reason failure = attempt(handover, preparation);
         JobHandover end = handovers.awaitEnd(handover);
         Runnable tidy = () -> new StoreCleanup(context).tidy(handover.record());
@@ -250,6 +276,12 @@ public final class JobResume {
         try (Agent root = Agent.start(context.programs());
                 UserAgent agent = new UserAgent(
                         root.fork(0, 0, SIGCHLD), handover.record().user(), 0)) {
+            if (peers.leader().isPresent()) { // the preparation ends with the commit of the first part
+                preparation.run(root, agent, handover);
+                handover.leave();
+                JobHandover unusedEnd = handover.answer(JobHandover.HANDED_OVER);
+                return Obstacle.TARGET.blocker("a process of the part was killed during its restart");
+            }
             ImageDirectory directory = context.store().open(agent, entry.name());
             takeLease(directory, moveId);
             context.reached(JobFaultPoint.JOB_TAKEN);

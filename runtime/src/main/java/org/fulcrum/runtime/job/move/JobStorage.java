@@ -15,8 +15,15 @@ public interface JobStorage {
      *
      * @param acceptsChangedFiles accepts that files have changed which the job has open
      * @param allowsCpuMismatch accepts a processor that lacks instructions that the job may use
+     * @param partNodes for a checkpoint of several parts, the possible homes of each further part, the best one first
      */
-    record ResumeOptions(boolean acceptsChangedFiles, boolean allowsCpuMismatch, MoveCause cause) {}
+    record ResumeOptions(boolean acceptsChangedFiles, boolean allowsCpuMismatch, MoveCause cause, List<List<String>> partNodes) {
+
+        /** Creates the options for an image without further parts. */
+        public ResumeOptions(boolean acceptsChangedFiles, boolean allowsCpuMismatch, MoveCause cause) {
+            this(acceptsChangedFiles, allowsCpuMismatch, cause, List.of());
+        }
+    }
 
     /**
      * Lets a job continue on this node, and waits for the result. A job that is refused stays stored.

@@ -263,7 +263,7 @@ public final class PartNetwork implements PartLink {
                 LockSupport.parkNanos(POLL_NANOS);
             }
         }
-        PacketFilter.setClosed(namespace(), true);
+        PacketFilter.close(namespace(), PartNetworks.GUARD_PORT);
     }
 
     /**
@@ -282,7 +282,7 @@ public final class PartNetwork implements PartLink {
             }
             change(old -> old.withTaken(old.taken().subList(1, old.taken().size())));
         }
-        PacketFilter.setClosed(namespace(), false);
+        PacketFilter.open(namespace());
     }
 
     /** Lets the connections of frozen processes continue at once. */

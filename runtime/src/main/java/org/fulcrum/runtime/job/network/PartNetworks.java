@@ -53,6 +53,9 @@ public final class PartNetworks {
      */
     public static final int PORT = 489;
 
+    /** The TCP port of the first part's guard in a job network. It stays open while the network is closed. */
+    public static final int GUARD_PORT = 490;
+
     private static final Logger LOG = LoggerFactory.getLogger(PartNetworks.class);
     private static final int VERSION = 1;
     static final int VNI_COUNT = 1 << 24;
@@ -150,7 +153,7 @@ public final class PartNetworks {
         try (Agent caretaker = Agent.start(programs)) {
             caretaker.require("creating a network namespace", Nr.UNSHARE, CLONE_NEWNET);
             NetworkNamespace namespace = new NetworkNamespace(ProcessId.of(caretaker.localPid()));
-            PacketFilter.setClosed(namespace, true);
+            PacketFilter.close(namespace, GUARD_PORT);
             IntFunction<Devices.Device> device = number -> new Devices.Device(
                     namespace, "trial" + number, new byte[] {2, 0, 0, 0, 0, (byte) number}, TRIAL_MTU);
             try (Devices devices = new Devices(namespace)) {
@@ -202,7 +205,7 @@ public final class PartNetworks {
             batchSystem.enterMounts(caretaker);
             NetworkNamespace namespace = enterNewNamespaces(caretaker, part);
             mounts.create(caretaker, job, batchSystem);
-            PacketFilter.setClosed(namespace, true);
+            PacketFilter.close(namespace, GUARD_PORT);
             int vni = createTunnel(caretaker, namespace, job, here);
             PartNetwork.addPeers(namespace, job);
             NetworkExit.routeSitePorts(caretaker, namespace, job.parts());

@@ -1,5 +1,13 @@
 package org.fulcrum.runtime.job.protection;
 
+import org.fulcrum.runtime.job.Part;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
+import org.fulcrum.runtime.job.network.PartNetworks;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import org.fulcrum.runtime.job.Job;
+
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_KEEPCAPS;
@@ -37,7 +45,9 @@ public final class Guard {
     private static final int KEEPER = 12;
     private static final int ORDERS = 13;
     private static final int ORDERS_OF_RUNTIME = 14;
-    private static final int STATE_BYTES = 1_024;
+    private static final int PARTS = 15;
+    private static final int STATE_BYTES = 1_152;
+    private static final int SYNCED_END_OFFSET = 1_024;
     private static final int CAUSE_OFFSET = 16;
     private static final int ANSWER_BYTES = 32;
     private static final int TIMEOUT_MILLIS = 600_000;
@@ -73,10 +83,11 @@ public final class Guard {
      * Starts a guard, which lets all calls pass until {@link #watch}.
      *
      * @param root an agent of root with the clocks of the job
+     * @param job the job or part; the agent must be in the job network of a part
      * @param listener a descriptor of the runtime for the listener of the job's filter
      */
     public static Guard start(
-            Agent root, JobUser user, ProcessId keeper, int listener, Path stateFile, Settings settings)
+            Agent root, Job job, JobUser user, ProcessId keeper, int listener, Path stateFile, Settings settings)
             throws IOException {
         if (!Files.exists(stateFile)) {
             Files.write(stateFile, new byte[STATE_BYTES]);
@@ -91,7 +102,10 @@ public final class Guard {
             agent.require(action, Nr.SOCKETPAIR, AF_UNIX, SOCK_SEQPACKET, 0, ends);
             agent.require(action, Nr.DUP3, ends.getInt(0), ORDERS, 0);
             agent.require(action, Nr.DUP3, ends.getInt(Integer.BYTES), ORDERS_OF_RUNTIME, 0);
-            agent.require(action, Nr.CLOSE_RANGE, 1, LISTENER - 1, 0);
+            if (job.hasPeers() && job.position() == 0) {
+ listenForParts(agent, job);
+ }
+ agent.require(action, Nr.CLOSE_RANGE, 1, LISTENER - 1, 0);
             agent.require(action, Nr.PRCTL, PR_SET_KEEPCAPS, 1); // the guard drops all but CAP_SYS_PTRACE
             agent.become(user);
             Guard guard = new Guard(ProcessId.of(agent.localPid()), stateFile);
@@ -101,12 +115,26 @@ public final class Guard {
                                             settings.directory,
                                             settings.lease,
                                             settings.leaseMillis,
-                                            settings.copyLimitBytes)
+                                            settings.copyLimitBytes, job.position(), Math.max(1, job.parts().size()), job.isPart() ? job.parts().getFirst().address() : "-")
                                     .map(String::valueOf),
                             settings.ignored.stream())
                     .toList());
             return guard;
         }
+    }
+
+    private static void listenForParts(Agent root, Job job) {
+        String action = "opening the port of the job's guard";
+        byte[] address = ByteBuffer.allocate(16)
+                .putShort(Short.reverseBytes((short) AF_INET))
+                .putShort((short) PartNetworks.GUARD_PORT)
+                .put(job.parts().getFirst().host().getAddress())
+                .array();
+        int socket = root.require(action, Nr.SOCKET, AF_INET, SOCK_STREAM, 0);
+        root.require(action, Nr.SETSOCKOPT, socket, SOL_SOCKET, SO_REUSEADDR, ints(1), Integer.BYTES);
+        root.require(action, Nr.BIND, socket, address, address.length);
+        root.require(action, Nr.LISTEN, socket, 2 * Part.MAX_COUNT);
+        root.require(action, Nr.DUP3, socket, PARTS, 0);
     }
 
     private static int openState(Path file, int flags) {
@@ -130,6 +158,24 @@ public final class Guard {
         } catch (IOException removed) {
             return new State(false, "it has ended");
         }
+    }
+
+    /** Returns whether this part of a multi-node job has died, and the file servers have all that it has written. */
+    public boolean hasSyncedEnd() {
+        try {
+            byte[] bytes = Files.readAllBytes(stateFile);
+            return bytes.length > SYNCED_END_OFFSET && bytes[SYNCED_END_OFFSET] != 0;
+        } catch (IOException removed) {
+            return false;
+        }
+    }
+
+    /**
+     * Connects the guard of a frozen further part to the guard of the first part, which a move has brought. Reports the
+     * results of the part's last calls. Returns false after a failure.
+     */
+    public boolean follow(String firstMoveId) {
+        return order("follow " + firstMoveId);
     }
 
     /** Leaves a directory out of the undo log. */
@@ -169,7 +215,7 @@ public final class Guard {
         return order("sync commit");
     }
 
-    /** Allows a restart from the present label, if the latest log is whole. Returns whether it is. */
+    /** Allows a restart from the present label, if the latest log is whole and all parts have deadlines. Returns whether it is allowed. */
     public boolean protect() {
         return order("protect");
     }

@@ -50,22 +50,22 @@ public final class Guards {
                 0,
                 0);
         Files.deleteIfExists(stateFile(record));
-        startGuard(root, owner.user, record, settings);
+        startGuard(root, owner, record, settings);
     }
 
     /** Starts a further guard for a job whose guard has ended. {@code root} is used up. */
-    public void replace(Agent root, JobUser user, GuardRecord record, Guard.Settings settings) throws IOException {
+    public void replace(Agent root, Owner owner, GuardRecord record, Guard.Settings settings) throws IOException {
         root.enter(record.keeper().pid(), CLONE_NEWTIME);
         connections.remove(record.guard());
-        startGuard(root, user, record, settings);
+        startGuard(root, owner, record, settings);
     }
 
-    private void startGuard(Agent root, JobUser user, GuardRecord record, Guard.Settings settings) throws IOException {
+    private void startGuard(Agent root, Owner owner, GuardRecord record, Guard.Settings settings) throws IOException {
         try (DescriptorPool pool = new DescriptorPool()) {
             int listener = pool.add(
                     Descriptors.copyFromProcess(pool.add(record.keeper().open()), record.listener()));
             Kernel.check(listener, "taking the listener from the job's keeper");
-            store(record.with(Guard.start(root, user, record.keeper(), listener, stateFile(record), settings)
+            store(record.with(Guard.start(root, owner.job, owner.user, record.keeper(), listener, stateFile(record), settings)
                     .process()));
         }
     }

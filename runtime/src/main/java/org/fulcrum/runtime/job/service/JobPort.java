@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job.service;
 
+import org.fulcrum.runtime.job.barrier.CheckpointFollower;
+
 import java.io.IOException;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Reason;
@@ -25,6 +27,7 @@ record JobPort(
         Handovers handovers,
         MoveRecords records,
         RelayLink relays,
+ NodeJobStorage storage,
         PartRoutes routes,
         PartStarts starts) {
     private static final Logger LOG = LoggerFactory.getLogger(JobPort.class);
@@ -75,6 +78,9 @@ record JobPort(
                 requireSender(link, Optional.of(peer.route().node()));
                 link.send(routes.answer(peer));
             }
+            case JobMessage.GuardPart request -> CheckpointFollower.serve(context, link, request);
+            case JobMessage.JoinCheckpoint request -> CheckpointFollower.serve(context, link, request);
+            case JobMessage.RestartPart request -> storage.restartPart(link, request);
             case JobMessage.TunnelEnd end -> new TunnelTrials(context).serve(link, end);
             case JobMessage.Skip skip -> link.send(routes.answer(skip));
             case JobMessage.Listens report -> link.send(routes.answer(report));

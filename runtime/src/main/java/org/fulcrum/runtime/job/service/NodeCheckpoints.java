@@ -1,5 +1,11 @@
 package org.fulcrum.runtime.job.service;
 
+import java.util.stream.Stream;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+import org.fulcrum.runtime.job.barrier.CheckpointLeader;
+import org.fulcrum.runtime.job.barrier.PartLinks;
+
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
@@ -55,10 +61,35 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
 
     @Override
     public MoveResult take(Job job) {
+        return withGuard(job, guard -> {
+            if (!job.hasPeers()) {
+                return write(job, guard, CheckpointPeers.NONE);
+            }
+            try (CheckpointLeader peers = new CheckpointLeader(context, job, CheckpointDestination.homeOf(guard))) {
+                return write(job, guard, peers);
+            }
+        });
+    }
+
+    @Override
+    public MoveResult join(Job part, CheckpointPeers peers) {
+        return withGuard(part, guard -> write(part, guard, peers));
+    }
+
+    @Override
+    public MoveResult guardFurtherParts(Job first, boolean isLate) {
+        return PartLinks.guardFurtherParts(context, first, isLate);
+    }
+
+    private interface Checkpoint {
+        MoveResult write(GuardRecord guard) throws IOException, OperatorException;
+    }
+
+    private MoveResult withGuard(Job job, Checkpoint checkpoint) {
         try {
             Optional<GuardRecord> guard = context.guards().recordOf(job);
             return guard.isPresent()
-                    ? write(job, guard.get())
+                    ? checkpoint.write(guard.get())
                     : refused(
                             Obstacle.UNPROTECTED,
                             "job " + job.id() + " is not protected; start it with `fulcrum run --protect`");
@@ -72,7 +103,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         return new MoveResult.Refused(List.of(kind.blocker(text)));
     }
 
-    private MoveResult write(Job job, GuardRecord guard) throws IOException, OperatorException {
+    private MoveResult write(Job job, GuardRecord guard, CheckpointPeers peers) throws IOException, OperatorException {
         MoveProgress progress = new MoveProgress(
                 0,
                 new ProcessKey(context.self(), job.firstPid()),
@@ -81,7 +112,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                 "",
                 context.activities().complete(OPTIONS.timing()),
                 () -> {});
-        try (CheckpointDestination destination = new CheckpointDestination(context, job, guard);
+        try (CheckpointDestination destination = new CheckpointDestination(context, job, guard, peers);
                 JobPreflight preflight = new JobPreflight(context, job, OPTIONS, Optional.of(destination))) {
             JobMove move = new JobMove(context, handovers, job, destination, preflight, progress);
             MoveResult result = move.perform(_ -> {});
@@ -106,7 +137,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
             Guard.State state = context.guards().connect(record).state();
             return new Status(
                     state.isProtected(),
-                    record.checkpointMillis(),
+                    !state.isProtected() && state.cause().equals(PART_MOVES) ? 0 : record.checkpointMillis(),
                     record.checkpointBytes(),
                     state.isProtected() ? "" : state.cause());
         });
@@ -116,6 +147,9 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
     public boolean restarts(Job job) {
         String moveId = records.arrivalOf(job).map(MoveRecord::moveId).orElse("");
         try {
+            if (job.position() != 0) {
+                return context.store().list(Job.wholeId(job.id())).stream().anyMatch(entry -> restartsPart(entry, job));
+            }
             return context.store().list(job.id()).stream()
                     .flatMap(entry -> entry.lease().stream())
                     .noneMatch(lease -> lease.stage() == ImageLease.Stage.WITHDRAWN
@@ -123,6 +157,16 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         } catch (IOException silent) {
             return true; // an outage of the storage is the usual cause of such a death
         }
+    }
+
+    /** The job may have restarted without this copy, and may have withdrawn a later checkpoint. */
+    private static boolean restartsPart(StoreEntry entry, Job part) {
+        return entry.isUnreadable() || entry.label().stream()
+                .flatMap(label -> label.parts().stream())
+                .map(StoredJob::job)
+                .filter(named -> named.id().equals(part.id()))
+                .anyMatch(named -> named.epoch() > part.epoch()
+                        || entry.lease().filter(lease -> lease.stage() == ImageLease.Stage.WITHDRAWN).isEmpty());
     }
 
     @Override
@@ -158,14 +202,16 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         Set<String> settled = new HashSet<>();
         // The entries may be older than a job's arrival, so the directories of the guards are read again.
         for (GuardRecord guard : context.guards().all()) {
-            if (!guard.keeper().isAlive()
-                    && records.get(guard.moveId())
+            if (!guard.keeper().isAlive() && !guard.guard().isAlive() && records.get(guard.moveId())
                             .filter(record -> !isOver(record))
                             .isEmpty()) {
-                context.store().list(guard.jobId()).forEach(this::settle);
+                context.store().list(Job.wholeId(guard.jobId())).forEach(this::settle);
+                records.get(guard.moveId())
+                        .filter(arrival -> arrival.job().hasPeers() && records.waitStatus(arrival).isEmpty())
+                        .ifPresent(died -> MoveOutcome.removeScratch(context, died));
                 context.increments().drop(guard.keeper());
                 context.guards().remove(guard);
-                settled.add(guard.jobId());
+                settled.add(Job.wholeId(guard.jobId()));
             }
         }
         entries.stream().filter(entry -> !settled.contains(entry.jobId())).forEach(this::settle);
@@ -189,18 +235,31 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                         .filter(Job::isProtected)
                         .flatMap(records::arrivalOf))
                 .filter(record -> !record.state().isOfOldHome()
-                        && record.job().isProtected()
-                        && JobProtection.imageOf(record).equals(entry.name())
+                        && record.job().isProtected() && record.job().position() == 0 && JobProtection.imageOf(record).equals(entry.name())
                         && isOver(record));
     }
 
+    /** Notes the parts of a checkpoint that have died on this node, and from which no late write can arrive. */
+    private void noteEndedParts(StoreEntry entry, StoredJob label) {
+        Stream.concat(Stream.of(label), label.parts().stream())
+                .flatMap(part -> records.arrivalOf(part.job()).stream())
+                .filter(arrival -> !arrival.copy().boot().equals(ProcFs.currentBoot())
+                        || context.guards().ofMove(arrival.moveId())
+                                .filter(guard -> context.guards().connect(guard).hasSyncedEnd())
+                                .isPresent())
+                .forEach(arrival -> change(entry, arrival, directory -> directory.checkpointFiles()
+                        .notePartOff(arrival.job().position(), label.job().epoch())));
+    }
+
     private void settle(StoreEntry entry) {
+        entry.label().filter(label -> !label.parts().isEmpty()).ifPresent(label -> noteEndedParts(entry, label));
         MoveRecord arrival = endedArrival(entry).orElse(null);
         if (arrival == null) {
             return;
         }
         Optional<ImageLease> own = entry.lease().filter(lease -> lease.move().equals(arrival.moveId()));
-        boolean hasRun = arrival.state() == JobHandover.RUNNING && arrival.job().firstPid() != 0;
+        // The further parts of a job may run until the end of its lease.
+        boolean hasRun = arrival.state() == JobHandover.RUNNING && arrival.job().firstPid() != 0 && !arrival.job().hasPeers();
         boolean isUnused =
                 own.filter(lease -> lease.stage() == ImageLease.Stage.WITHDRAWN).isPresent();
         boolean hasDied = hasRun && own.filter(ImageLease::expires).isPresent();
@@ -210,9 +269,8 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         if (!isUnused && !hasDied && !hasRebooted) {
             return;
         }
-        try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
-            ImageDirectory directory = context.store().open(agent, entry.name());
-            if (hasRebooted && !isUnused) {
+        change(entry, arrival, directory -> {
+ if (hasRebooted && !isUnused) {
                 directory.checkpointFiles().noteNodeOff(arrival.job().epoch());
             }
             if (isUnused) {
@@ -221,6 +279,12 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                 boolean unusedStored = expire(entry, directory);
                 MoveOutcome.removeScratch(context, arrival);
             }
+        });
+    }
+
+    private void change(StoreEntry entry, MoveRecord arrival, Consumer<ImageDirectory> work) {
+        try (UserAgent agent = context.agentOf(arrival.user(), 0)) {
+            work.accept(context.store().open(agent, entry.name()));
         } catch (IOException | RuntimeException e) {
             LOG.warn(
                     LogEvent.FILE_ERROR,

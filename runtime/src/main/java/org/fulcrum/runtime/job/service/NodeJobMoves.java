@@ -150,13 +150,13 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
         RelayLink relays = new RelayLink(context, handovers);
         PartRoutes routes = new PartRoutes(context, handovers, records);
         PartStarts starts = new PartStarts(context, routes);
+        NodeJobStorage storage = new NodeJobStorage(context, handovers, records);
         context.processes().manageOrphans(starts::isUnmarkedMember);
         started = Optional.of(new Started(
                 context,
                 handovers,
                 new ShutdownSignals(home::isDrained),
-                relays,
-                new NodeJobStorage(context, handovers, records),
+                relays, storage,
                 routes,
                 starts));
         try {
@@ -170,7 +170,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
                 .server()
                 .serve(
                         Frames.PURPOSE_JOB_MOVE,
-                        new JobPort(context, handovers, records, relays, routes, starts)::serve);
+                        new JobPort(context, handovers, records, relays, storage, routes, starts)::serve);
     }
 
     private JobContext context() {

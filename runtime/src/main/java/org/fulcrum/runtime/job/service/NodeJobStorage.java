@@ -1,5 +1,14 @@
 package org.fulcrum.runtime.job.service;
 
+import org.fulcrum.runtime.job.move.JobMessage;
+import org.fulcrum.runtime.job.store.RestartPeers;
+import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.barrier.RestartLeader;
+import org.fulcrum.runtime.job.barrier.RestartFollower;
+import org.fulcrum.runtime.job.move.JobLink;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.job.store.StoredJob;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +54,33 @@ final class NodeJobStorage implements JobStorage {
 
     @Override
     public MoveResult resume(StoreEntry entry, ResumeOptions options) throws OperatorException {
+        Optional<StoredJob> common = entry.label().filter(label -> !label.parts().isEmpty());
+        if (common.isEmpty()) {
+            return resume(entry, options, RestartPeers.NONE);
+        }
+        try (RestartLeader peers = new RestartLeader(context, common.get(), options)) {
+            MoveResult result = resume(entry, options, peers);
+            if (result.succeeded()) {
+                peers.release();
+            }
+            return result;
+        }
+    }
+
+    /** Builds a further part for the node that restarts its job. That node has checked the part's files. */
+    void restartPart(JobLink link, JobMessage.RestartPart request) throws IOException {
+        RestartFollower peers = new RestartFollower(context, link, request.home());
+        try {
+            peers.report(resume(
+                    StoreEntry.ofPart(NumberedCodec.decode(StoredJob.class, request.label())),
+                    new ResumeOptions(true, request.allowsCpuMismatch(), MoveCause.DRAIN),
+                    peers));
+        } catch (OperatorException e) {
+            throw new IOException(Failures.describe(e), e);
+        }
+    }
+
+    private MoveResult resume(StoreEntry entry, ResumeOptions options, RestartPeers peers) throws OperatorException {
         int number = FIRST_MOVE_NUMBER + Math.floorMod(count.incrementAndGet(), FIRST_MOVE_NUMBER);
         MoveProgress progress = context.activities()
                 .beginJob(
@@ -56,7 +92,7 @@ final class NodeJobStorage implements JobStorage {
                         MoveTiming.DEFAULT);
         MoveResult result = new MoveResult.Ended();
         try {
-            result = new JobResume(context, handovers, records, entry).resume(options, progress);
+            result = new JobResume(context, handovers, records, entry, peers).resume(options, progress);
         } catch (IOException | RuntimeException e) {
             result = new MoveResult.Refused(List.of(JobRefused.reasonOf(e, Obstacle.TARGET)));
         } finally {
@@ -82,7 +118,7 @@ final class NodeJobStorage implements JobStorage {
         }
         Optional<Reason> failure;
         try {
-            failure = new JobResume(context, handovers, records, entry).end(signal);
+            failure = new JobResume(context, handovers, records, entry, RestartPeers.NONE).end(signal);
         } catch (IOException | RuntimeException e) {
             failure = Optional.of(JobRefused.reasonOf(e, Obstacle.TARGET));
         }

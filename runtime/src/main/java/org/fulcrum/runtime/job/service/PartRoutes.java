@@ -109,7 +109,7 @@ final class PartRoutes implements PartPeers {
                     .start(() -> {
                         try {
                             for (long pause = FIRST_RETRY_NANOS;
-                                    !isClosed && !pair.network.isRemoved() && !exchange(pair);
+                                    !isClosed && !pair.network.isRemoved() && !hasCrashed(pair.network) && !exchange(pair);
                                     pause = Math.min(2 * pause, MAX_RETRY_NANOS)) {
                                 LockSupport.parkNanos(pause);
                             }
@@ -221,8 +221,7 @@ final class PartRoutes implements PartPeers {
 
     JobMessage answer(JobMessage.Announce peer) throws IOException {
         Optional<PartNetwork> network = context.networks().ofRunning(peer.jobId());
-        if (network.isEmpty()
-                || handovers.ofJob(peer.jobId()).isEmpty()
+        if (network.isEmpty() || hasCrashed(network.get()) || handovers.ofJob(peer.jobId()).isEmpty()
                         && context.home().endOf(peer.jobId()).isPresent()) {
             return absence(peer.jobId());
         }
@@ -348,6 +347,16 @@ final class PartRoutes implements PartPeers {
         }
     }
 
+    /** The closing connections of such a copy must never reach the copies of a restart. */
+    private boolean hasCrashed(PartNetwork network) {
+        Job job = network.job();
+        return job.isProtected()
+                && records.arrivalOf(job)
+                        .filter(arrival -> !arrival.copy().keeper().isAlive() && records.waitStatus(arrival).isEmpty())
+                        .isPresent()
+                && context.home().endOf(job.id()).isEmpty();
+    }
+
     /** Returns when the part has left or ended. */
     private void watch(PartNetwork network) {
         Job job = network.job();
@@ -370,6 +379,8 @@ final class PartRoutes implements PartPeers {
                                 .filter(isPartner)
                                 .filter(_ -> !ending.contains(network))
                                 .toArray());
+            } else if (hasCrashed(network) && handovers.ofJob(job.id()).isEmpty() && context.home().runningJobs().stream().noneMatch(other -> other.id().equals(job.id()) && other.epoch() == job.epoch())) {
+                context.networks().remove(network);
             } else {
                 LockSupport.parkNanos(FIRST_RETRY_NANOS);
             }

@@ -49,9 +49,13 @@ public final class CheckpointDraft implements AutoCloseable {
         return Objects.requireNonNull(pages);
     }
 
-    /** Must precede the commit of a label that names the files. */
-    public void keep() {
-        isKept = true;
+    /** The files must be kept before the commit of a label that names them. */
+    public void setKept(boolean keeps) {
+        isKept = keeps;
+    }
+
+    public boolean isKept() {
+        return isKept;
     }
 
     @Override

@@ -25,6 +25,7 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     /** A node that is cut off must not create a file whose number a later home uses. */
     private static final long NUMBERS_PER_EPOCH = 1_000_000_000;
 
+    private static final String LOGS = "undo";
     private static final String EXPIRED = "expired.";
     private static final Pattern NUMBERED_FILE = Pattern.compile("(?:image|pages)\\.([0-9]{1,18})");
     private static final Pattern NOTE = Pattern.compile("(?:expired|off)\\.([0-9]{1,18})(?:\\..*)?");
@@ -39,7 +40,7 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     /** Returns the directory of the undo logs. */
     public String logDirectory() {
-        return directory.path() + "/undo";
+        return directory.path() + "/" + LOGS;
     }
 
     /** Returns the number of the first undo log of a home. */
@@ -66,8 +67,9 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     /** Returns the number for the next checkpoint of a home. A failed checkpoint may have left any of its files. */
     public long nextNumber(long epoch) {
-        Stream<Long> ofFiles = directory.names().stream().flatMap(name -> numberIn(NUMBERED_FILE, name).stream());
-        return Stream.concat(logs().stream(), ofFiles).reduce(firstNumberIn(epoch), Math::max) + 1;
+        List<String> names = directory.names();
+        Stream<Long> ofFiles = names.stream().flatMap(name -> numberIn(NUMBERED_FILE, name).stream());
+        return Stream.concat(names.contains(LOGS) ? logs().stream() : Stream.empty(), ofFiles).reduce(firstNumberIn(epoch), Math::max) + 1;
     }
 
     /** Like {@link #removeUnused}, for the page files of a home's label. */
@@ -148,6 +150,18 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     /** Notes that a home has been switched off since the job ran there. */
     public void noteNodeOff(long epoch) {
         note(nodeOffName(epoch));
+    }
+
+    /** Notes that no late write of a part's home can arrive. {@code epoch} is that of the first part. */
+    public void notePartOff(int position, long epoch) {
+        ImageDirectory part = directory.ofPart(position);
+        part.createForPart();
+        part.checkpointFiles().noteNodeOff(epoch);
+    }
+
+    /** Returns whether {@link #notePartOff} has been called. */
+    public boolean isPartOff(int position, long epoch) {
+        return directory.ofPart(position).names().contains(nodeOffName(epoch));
     }
 
     private void note(String name) {

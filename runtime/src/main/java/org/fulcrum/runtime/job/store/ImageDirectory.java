@@ -34,6 +34,7 @@ public final class ImageDirectory {
     /** Exists until the old home knows the end of the hibernation. Until then, the lease must stay. */
     static final String UNCONFIRMED = "unconfirmed";
 
+    private static final String PARTS = "parts";
     private static final int MAX_ENTRIES = 100;
     private static final int MAX_LEASE_TRIES = 5;
     private static final int WRITE_BYTES = 32 << 10;
@@ -51,6 +52,25 @@ public final class ImageDirectory {
     /** Returns the same directory for another agent. */
     ImageDirectory through(UserAgent other) {
         return new ImageDirectory(other, path, marker);
+    }
+
+    /** Returns the directory with the images of a part of this checkpoint. It has neither a label nor a lease. */
+    public ImageDirectory ofPart(int position) {
+        return new ImageDirectory(agent, path + "/" + PARTS + "/" + position, marker);
+    }
+
+    /** Creates a directory of {@link #ofPart}, unless it exists. */
+    public void createForPart() {
+        for (String directory : List.of(FileCalls.parent(path), path)) {
+            long result = agent.call(Nr.MKDIR, directory, 0700);
+            Kernel.check(result == -Errno.EEXIST ? 0 : result, "creating " + directory);
+        }
+    }
+
+    /** Waits until the names in a directory of {@link #ofPart} are on the disk. */
+    public void syncForPart() {
+        sync(path);
+        sync(FileCalls.parent(path));
     }
 
     /** Returns the absolute path of the directory. */

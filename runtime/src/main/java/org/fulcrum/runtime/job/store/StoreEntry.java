@@ -34,6 +34,11 @@ public record StoreEntry(
     public static final Comparator<StoreEntry> BY_EPOCH = Comparator.comparingLong(
             entry -> entry.label.map(found -> found.job().epoch()).orElse(0L));
 
+    /** Returns an entry for a further part of a checkpoint. It has no directory and no lease of its own. */
+    public static StoreEntry ofPart(StoredJob label) {
+        return new StoreEntry(label.job().id() + "-part", label.user(), label.storedMillis(), List.of(), Optional.of(label), "", "", false);
+    }
+
     /** Throws if one of some entries is unreadable, so that the caller does not take a job for absent. */
     public static void requireReadable(List<StoreEntry> entries) throws OperatorException {
         Optional<StoreEntry> unreadable =

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param checkpoint one element if the job may have run since the image was written
  * @param pageFiles the files that have the rest of the image, oldest first
  * @param restartWarnings what the job misses of its local files after a restart; only for people
+ * @param parts in a checkpoint of several parts, the labels of the further parts
  */
 public record StoredJob(
         @Numbered(1) Job job,
@@ -35,11 +36,17 @@ public record StoredJob(
         @Numbered(12) Seal seal,
         @Numbered(13) List<Checkpoint> checkpoint,
         @Numbered(14) List<PageFile> pageFiles,
-        @Numbered(value = 15, optional = true) List<String> restartWarnings) {
+        @Numbered(value = 15, optional = true) List<String> restartWarnings,
+ @Numbered(16) List<StoredJob> parts) {
 
     /** A file with pages and copied files, which the images of several checkpoints can use. */
     public record PageFile(
             @Numbered(1) long number, @Numbered(2) Seal seal) {}
+
+    /** Returns the size of all parts of a checkpoint. */
+    public long wholeFileBytes() {
+        return fileBytes() + parts.stream().mapToLong(StoredJob::fileBytes).sum();
+    }
 
     /** Returns the size of the image and of its page files. */
     public long fileBytes() {
@@ -84,13 +91,21 @@ public record StoredJob(
                 home,
                 release,
                 seal,
-                List.of(facts),
-                pageFiles,
-                restartWarnings);
+                List.of(facts), pageFiles, restartWarnings,
+ parts.stream().map(part -> part.with(part.job.atNextHome())).toList());
     }
 
-    /** Returns the label of the same image with another description of its job. */
+    /** Returns the label of the same image with another description of its job. The parts follow it to its Slurm job. */
     public StoredJob with(Job changed) {
+        return with(changed, parts.stream().map(part -> part.with(part.job.inBatchJobOf(changed))).toList());
+    }
+
+    /** Returns this label of a first part with the labels of the further parts. */
+    public StoredJob withParts(List<StoredJob> further) {
+        return with(job, further);
+    }
+
+    private StoredJob with(Job changed, List<StoredJob> further) {
         return new StoredJob(
                 changed,
                 user,
@@ -104,9 +119,7 @@ public record StoredJob(
                 node,
                 release,
                 seal,
-                checkpoint,
-                pageFiles,
-                restartWarnings);
+                checkpoint, pageFiles, restartWarnings, further);
     }
 
     /** The {@link ProcessTerms} of the job. */

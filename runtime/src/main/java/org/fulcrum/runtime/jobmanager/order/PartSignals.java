@@ -24,6 +24,9 @@ record PartSignals(JobAccess site, JobOrder.Signal order) {
      */
     int send() throws OperatorException {
         FoundJob job = FoundJob.of(order.job(), order.isForAllParts(), site);
+        if (job.first().checkpoint() != null) { // the restart would take the signal back
+            job.requireAllParts("; the job restarts from its checkpoint, so send the signal again then");
+        }
         CompletableFuture<Integer> ofFirst = CompletableFuture.completedFuture(signalWithRetries(job.first()));
         int count = Answers.await(job.rows().stream()
                 .skip(1)

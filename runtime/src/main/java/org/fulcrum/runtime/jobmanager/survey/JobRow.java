@@ -73,10 +73,15 @@ public record JobRow(
 
     /** Returns the parts as the node of one part knows them. Only the first part names the others. */
     public static List<PartRow> partsOf(Job job) {
+        return partsOf(job, UNREACHABLE);
+    }
+
+    /** Like {@link #partsOf(Job)}, for parts whose state is known. */
+    public static List<PartRow> partsOf(Job job, String state) {
         return IntStream.range(0, job.parts().size())
                 .filter(position -> job.position() == 0 || position == job.position())
                 .mapToObj(position -> new PartRow(
-                        job.parts().get(position).name(), job.idOfPart(position), UNREACHABLE, "", 0, List.of()))
+                        job.parts().get(position).name(), job.idOfPart(position), state, "", 0, List.of()))
                 .toList();
     }
 
@@ -95,6 +100,11 @@ public record JobRow(
     /** Returns whether the job runs, or is stored while no node resumes it. No other node has a newer report then. */
     boolean isSettled() {
         return state.equals(RUNNING) || stored != null && stored.resumingOn().isEmpty();
+    }
+
+    /** Returns whether this row is a checkpoint that has all parts of its job. No node reports these parts. */
+    public boolean hasAllParts() {
+        return stored != null && parts.size() > 1 && parts.stream().allMatch(part -> part.state().equals(STORED));
     }
 
     /** Returns the name for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */

@@ -19,7 +19,7 @@ public final class PartRows {
         Map<String, JobRow> byId = rows.stream().collect(Collectors.toMap(JobRow::id, row -> row));
         return rows.stream()
                 .filter(row -> row.id().equals(Job.wholeId(row.id())) || !byId.containsKey(Job.wholeId(row.id())))
-                .map(row -> row.parts().isEmpty() ? row : whole(row, byId))
+                .map(row -> row.parts().isEmpty() || row.hasAllParts() ? row : whole(row, byId))
                 .toList();
     }
 

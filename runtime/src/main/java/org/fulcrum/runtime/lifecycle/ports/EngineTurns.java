@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.lifecycle.ports;
 
+import java.util.function.Supplier;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,6 +45,15 @@ public record EngineTurns(JobController controller, JobMoves moves) implements J
 
     /** Writes a checkpoint after the present one, unless the job is moving. */
     public MoveResult checkpoint(Job job) {
+        return inTurn(job, () -> moves.checkpoints().take(job));
+    }
+
+    /** Like {@link #checkpoint}, for a further part. */
+    public MoveResult joinCheckpoint(Job part, CheckpointPeers peers) {
+        return inTurn(part, () -> moves.checkpoints().join(part, peers));
+    }
+
+    private MoveResult inTurn(Job job, Supplier<MoveResult> checkpoint) {
         while (!controller.claim(job.id(), JobOperation.CHECKPOINT, status -> !status.has(JobOperation.TRANSFER))) {
             if (controller.status(job.id()).has(JobOperation.TRANSFER)) {
                 return busy(job.id(), "is moving; try again later");
@@ -49,7 +61,7 @@ public record EngineTurns(JobController controller, JobMoves moves) implements J
             controller.awaitStep(job.id(), JobOperation.CHECKPOINT);
         }
         try {
-            return moves.checkpoints().take(job);
+ return checkpoint.get();
         } finally {
             controller.release(job.id(), JobOperation.CHECKPOINT);
         }

@@ -39,8 +39,12 @@ public interface StoredImages {
         return storedFurtherParts(first).size() >= first.parts().size() - 1;
     }
 
-    /** Resumes a job that Slurm has started on this node, and records the event. */
-    MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles) throws OperatorException;
+    /**
+     * Resumes a job that Slurm has started on this node, and records the event.
+     *
+     * @param nodes those of the allocation; a checkpoint of several parts restarts on all of them
+     */
+    MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles, List<String> nodes) throws OperatorException;
 
     /** Ends a stored job as if a signal had killed it. */
     void end(String id, int signal) throws OperatorException;

@@ -37,6 +37,9 @@ public final class CheckpointRule implements StartRule {
 
     private static long dueMillis(RunningJob running, RunningJob.Checkpoints wanted, Optional<LastAttempt> last) {
         long retryMillis = Math.min(RETRY_MILLIS, wanted.intervalMillis());
+        if (last.isPresent() && wanted.lacksFirst() && running.job().hasPeers()) {
+            return last.get().endedMillis(); // another part may be moving; the pause after a failure still applies
+        }
         if (last.isPresent()) {
             return last.get().endedMillis()
                     + (last.get().failure().isPresent() ? retryMillis : wanted.intervalMillis());

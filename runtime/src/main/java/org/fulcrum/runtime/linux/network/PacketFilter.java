@@ -1,5 +1,8 @@
 package org.fulcrum.runtime.linux.network;
 
+import java.util.Map;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
+
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_UDP;
@@ -40,6 +43,8 @@ public final class PacketFilter {
     private static final int EQUAL = 0;
     private static final int DIFFERENT = 1;
     private static final int AT_LEAST = 5;
+    private static final int DROP = 0;
+    private static final int ACCEPT = 1;
     private static final int REGISTER = 1;
     private static final int LOOPBACK = 1;
     private static final int FIRST_USER_PORT = 1_024;
@@ -72,23 +77,29 @@ public final class PacketFilter {
     }
 
     /**
-     * Drops all packets that enter or leave a namespace, or ends that. Programs see only loss. The call may be
-     * repeated.
+     * Drops all packets that enter or leave a namespace, except those of one TCP port. Programs see only loss. The call
+     * may be repeated.
      */
-    public static void setClosed(NetworkNamespace namespace, boolean closes) {
+    public static void close(NetworkNamespace namespace, int sparedPort) {
+        List<NetlinkMessage> changes = new ArrayList<>(List.of(table(CUT, 0)));
+        Map.of(BEFORE_ROUTING, INPUT_DEVICE, AFTER_ROUTING, OUTPUT_DEVICE)
+                .forEach((hook, device) -> changes.addAll(List.of(
+                        chain(CUT, hook),
+                        accepting(hook, 0, sparedPort),
+                        accepting(hook, Short.BYTES, sparedPort),
+                        droppingOutside(hook, device))));
+        change(namespace, changes, Errno.EEXIST);
+    }
+
+    /** Takes {@link #close} back. The call may be repeated. */
+    public static void open(NetworkNamespace namespace) {
+        change(namespace, List.of(message(DELETE_TABLE, 0).put(1, CUT)), Errno.ENOENT);
+    }
+
+    private static void change(NetworkNamespace namespace, List<NetlinkMessage> changes, int errnoIfDone) {
         try (DescriptorPool pool = new DescriptorPool()) {
-            int result = commit(
-                    pool.add(namespace.socket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER)),
-                    closes
-                            ? List.of(
-                                    table(CUT, 0),
-                                    chain(CUT, BEFORE_ROUTING),
-                                    droppingOutside(BEFORE_ROUTING, INPUT_DEVICE),
-                                    chain(CUT, AFTER_ROUTING),
-                                    droppingOutside(AFTER_ROUTING, OUTPUT_DEVICE))
-                            : List.of(message(DELETE_TABLE, 0).put(1, CUT)));
-            Kernel.check(
-                    result == (closes ? -Errno.EEXIST : -Errno.ENOENT) ? 0 : result, "changing a table of nftables");
+            int result = commit(pool.add(namespace.socket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER)), changes);
+            Kernel.check(result == -errnoIfDone ? 0 : result, "changing a table of nftables");
         }
     }
 
@@ -127,7 +138,20 @@ public final class PacketFilter {
         });
     }
 
+    private static NetlinkMessage accepting(int hook, int portOffset, int port) {
+        return rule(CUT, hook, ACCEPT, tests -> {
+            load(tests, PROTOCOL);
+            compare(tests, EQUAL, new byte[] {IPPROTO_TCP});
+            loadPort(tests, portOffset);
+            compare(tests, EQUAL, portBytes(port));
+        });
+    }
+
     private static NetlinkMessage dropping(String table, int hook, Consumer<NetlinkMessage> tests) {
+        return rule(table, hook, DROP, tests);
+    }
+
+    private static NetlinkMessage rule(String table, int hook, int action, Consumer<NetlinkMessage> tests) {
         return message(NEW_RULE, NetlinkMessage.CREATE | NetlinkMessage.APPEND)
                 .put(1, table)
                 .put(2, "hook" + hook)
@@ -136,7 +160,7 @@ public final class PacketFilter {
                     step(
                             steps,
                             "immediate",
-                            verdict -> verdict.putBig(1, 0).nest(2, data -> data.nest(2, code -> code.putBig(1, 0))));
+                            verdict -> verdict.putBig(1, 0).nest(2, data -> data.nest(2, code -> code.putBig(1, action))));
                 });
     }
 

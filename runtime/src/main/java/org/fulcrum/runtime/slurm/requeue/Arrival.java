@@ -153,7 +153,7 @@ final class Arrival implements JobSteps {
             return new StepResult.Again(Duration.ZERO);
         }
         Optional<Ticket> ticket = present.filter(Ticket::isOpen);
-        Optional<Reason> failure = attempt(ticket);
+ Optional<Reason> failure = attempt(job, ticket);
         if (failure.isEmpty()) {
             context.reached(SlurmFaultPoint.SLURM_RESUMED);
             if (ticket.isPresent()) {
@@ -177,7 +177,7 @@ final class Arrival implements JobSteps {
         if (ticket.filter(Ticket::isOpen).isPresent()) {
             return enter(new Stage.Loading(), poll);
         }
-        Optional<Reason> failure = attempt(ticket);
+        Optional<Reason> failure = attempt(job, ticket);
         if (failure.isEmpty() || isSettledElsewhere(failure.get())) {
             return pause();
         }
@@ -223,13 +223,12 @@ final class Arrival implements JobSteps {
         }
     }
 
-    private Optional<Reason> attempt(Optional<Ticket> ticket) {
+    private Optional<Reason> attempt(SlurmJob job, Optional<Ticket> ticket) {
         try {
             MoveResult result = context.images()
                     .resumeInAllocation(
                             jobId,
-                            ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE))
-                                    .isPresent());
+                            ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE)).isPresent(), context.peers().presentNodesOf(job));
             return result instanceof MoveResult.Refused(List<Reason> reasons)
                     ? Optional.of(reasons.getFirst())
                     : Optional.of(Obstacle.TARGET.blocker(result.describe())).filter(_ -> !result.succeeded());

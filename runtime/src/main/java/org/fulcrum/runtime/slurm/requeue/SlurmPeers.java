@@ -46,6 +46,15 @@ record SlurmPeers(SiteNodes site, Caller runtime) {
         return nodes;
     }
 
+    /** Like {@link #nodesOf}, but empty if a node is not present. */
+    List<String> presentNodesOf(SlurmJob job) {
+        try {
+            return nodesOf(job);
+        } catch (IOException absent) {
+            return List.of();
+        }
+    }
+
     /** Sends an order to the home of a job's first part, and waits for its result. */
     MoveResult askLeader(JobRequest.HandOver order) throws OperatorException {
         String leader = site.settledHome(order.job())

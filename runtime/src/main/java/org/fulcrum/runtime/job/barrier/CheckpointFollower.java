@@ -1,0 +1,70 @@
+package org.fulcrum.runtime.job.barrier;
+
+import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+import org.fulcrum.runtime.job.store.StoredJob;
+import java.util.Optional;
+import org.fulcrum.runtime.job.move.JobContext;
+import org.fulcrum.runtime.api.MoveResult;
+import java.io.IOException;
+import org.fulcrum.runtime.job.move.JobLink;
+import org.fulcrum.runtime.job.store.CheckpointHome;
+import org.fulcrum.runtime.job.Job;
+import java.util.List;
+import org.fulcrum.runtime.job.move.JobMessage;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.api.Reason;
+
+/** A further part's side of a common checkpoint. */
+public record CheckpointFollower(JobLink link, CheckpointHome home) implements CheckpointPeers {
+
+    /** Answers the request of the first part's node, and returns when the checkpoint has ended. */
+    public static void serve(JobContext context, JobLink link, JobMessage.JoinCheckpoint request) throws IOException {
+        Job part = runningPart(context, request.jobId());
+        link.send(new JobMessage.Done());
+        MoveResult result = context.home().joinCheckpoint(part, new CheckpointFollower(link, request.home()));
+        if (!result.succeeded()) {
+            link.send(PartLinks.refusalOf(result));
+        }
+    }
+
+    /** Answers the request that precedes the first checkpoint. */
+    public static void serve(JobContext context, JobLink link, JobMessage.GuardPart request) throws IOException {
+        MoveResult result =
+                context.home().guardPart(runningPart(context, request.jobId()), request.wanted(), request.isLate());
+        link.send(result.succeeded() ? new JobMessage.Done() : PartLinks.refusalOf(result));
+    }
+
+    private static Job runningPart(JobContext context, String id) throws IOException {
+        return context.home().runningJobs().stream()
+                .filter(job -> job.id().equals(id) && job.position() != 0)
+                .findFirst()
+                .orElseThrow(() -> new IOException("it does not run on " + context.self() + " now"));
+    }
+
+    @Override
+    public Optional<CheckpointHome> leader() {
+        return Optional.of(home);
+    }
+
+    @Override
+    public List<Reason> meet(List<Reason> blockers, boolean isPaused) throws IOException {
+        link.send(new JobMessage.Barrier(blockers));
+        return PartLinks.receive(link, JobMessage.Barrier.class, isPaused).blockers();
+    }
+
+    @Override
+    public void commit(StoredJob own, LabelWriter writer) throws IOException {
+        try {
+            link.send(new JobMessage.PartLabel(NumberedCodec.encode(own)));
+        } catch (IOException e) {
+            throw new NotCommitted(Failures.describe(e));
+        }
+        try {
+            JobMessage.Done unusedAnswer = PartLinks.receive(link, JobMessage.Done.class, false);
+        } catch (JobRefused e) {
+            throw new NotCommitted(e.reason().text());
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package org.fulcrum.runtime.job.barrier;
+
+import org.fulcrum.runtime.job.move.JobMessage;
+import org.fulcrum.runtime.job.store.RestartPeers;
+import java.util.Optional;
+import org.fulcrum.runtime.job.move.JobContext;
+import org.fulcrum.runtime.api.MoveResult;
+import java.io.IOException;
+import org.fulcrum.runtime.job.move.JobLink;
+import org.fulcrum.runtime.job.store.CheckpointHome;
+
+/** A further part's side of a restart. */
+public record RestartFollower(JobContext context, JobLink link, CheckpointHome home) implements RestartPeers {
+
+    @Override
+    public Optional<CheckpointHome> leader() {
+        return Optional.of(home);
+    }
+
+    @Override
+    public void meet(String moveId, Cancellation cancellation) throws IOException {
+        RestartedPart own = new RestartedPart(context, moveId);
+        link.send(new JobMessage.PartBuilt(own.route()));
+        own.connect(PartLinks.receive(link, JobMessage.Routes.class, false).routes());
+        own.follow(home);
+        own.beginLog(home.epoch());
+        link.send(new JobMessage.Done());
+        JobMessage.Done unusedCommit = PartLinks.receive(link, JobMessage.Done.class, false);
+        own.requireLease();
+    }
+
+    /** Reports the result of the part's resume. */
+    public void report(MoveResult result) throws IOException {
+        link.send(result.succeeded() ? new JobMessage.Done() : PartLinks.refusalOf(result));
+    }
+}
