@@ -16,12 +16,16 @@
 #include "hard_links.h"
 #include "holders.h"
 #include "identity.h"
+#include "large_files.h"
 #include "new_names.h"
 #include "running_calls.h"
 #include "support.h"
 #include "undo_log.h"
 
-enum { BLOCK_BYTES = 64 << 10 };
+enum { BLOCK_BYTES = UNDO_BLOCK_BYTES };
+
+/* A file counts as large from this fraction of the copy limit up to this multiple. Each checkpoint reads such a file. */
+enum { LARGE_FILE_FACTOR = 16 };
 
 pthread_mutex_t changes_lock = PTHREAD_MUTEX_INITIALIZER;
 const struct change_handler *changes = &recording;
@@ -41,6 +45,7 @@ static void begin(const char *directory, const char *number, int64_t copy_limit_
 	check();
 	identity_clear();
 	caches_note_checkpoint();
+	large_files_begin();
 	copied = 0;
 	copy_limit = copy_limit_bytes;
 	undo_log_begin(directory, number);
@@ -95,16 +100,30 @@ static void save_blocks(const struct target *target, struct file *file, off_t fi
 		close(fd);
 }
 
-/* A clone waits for the disk, which the pause of a checkpoint must not. It counts as a copy, as it does for quotas. */
-static void save_rest(const struct target *target, struct file *file, off_t first)
+static void save_large(const struct target *target, struct file *file, off_t bytes)
 {
-	off_t bytes = MIN(file->complete * BLOCK_BYTES, target->status.st_size) - first * BLOCK_BYTES;
+	int64_t logged = large_file_save(target, file->serial, bytes, (copy_limit - copied) / 2);
 
-	if (file->blocks == NULL && !may_copy(target->path, bytes))
-		return;
-	if (file->blocks == NULL && running_calls_has_waiting() && clone_save(target, file->serial, first * BLOCK_BYTES, bytes))
+	if (logged < 0)
+		give_up_saving(target->path);
+	copied += MAX(0, logged);
+	file->complete = 0;
+}
+
+/*
+ * A clone waits for the disk, which the pause of a checkpoint must not. It counts as a copy, as it does for quotas.
+ * `only_allows` means that the call itself changes no bytes.
+ */
+static void save_rest(const struct target *target, struct file *file, off_t first, bool only_allows)
+{
+	off_t end = MIN(file->complete * BLOCK_BYTES, target->status.st_size), bytes = end - first * BLOCK_BYTES;
+
+	if (file->blocks == NULL && copied + bytes <= copy_limit && running_calls_has_waiting() &&
+	    clone_save(target, file->serial, first * BLOCK_BYTES, bytes))
 		copied += bytes;
-	else
+	else if (only_allows && bytes > copy_limit / LARGE_FILE_FACTOR && end / LARGE_FILE_FACTOR <= copy_limit)
+		return save_large(target, file, end);
+	else if (file->blocks != NULL || may_copy(target->path, bytes))
 		save_blocks(target, file, first, file->complete);
 	file->complete = first;
 }
@@ -177,7 +196,7 @@ static void before_content(struct target *target, int64_t from, int64_t to, unsi
 	if (blocks_for(to) < file->complete)
 		save_blocks(target, file, from / BLOCK_BYTES, blocks_for(to));
 	else
-		save_rest(target, file, from / BLOCK_BYTES);
+		save_rest(target, file, from / BLOCK_BYTES, (use & (USE_WRITE | USE_SHAREABLE)) != USE_WRITE);
 }
 
 /* Another thread's removal of the file may still come first. */

@@ -34,18 +34,22 @@ static bool clone_to(const char *place, const struct target *file, off_t from, o
 	return is_cloned;
 }
 
+void clone_record(const struct target *file, uint64_t serial, const char *place, off_t from, off_t bytes)
+{
+	int64_t data[] = {atoll(strrchr(place, '/') + 1), bytes};
+
+	undo_log_add(UNDO_CLONED, serial, file->path, &file->status, from, data, sizeof(data));
+}
+
 bool clone_save(const struct target *file, uint64_t serial, off_t from, off_t bytes)
 {
 	const char *place;
-	int64_t data[2];
 
 	if (bytes < MIN_BYTES || file->status.st_dev == unable_device)
 		return false;
 	place = undo_log_new_place();
 	if (!clone_to(place, file, from, bytes))
 		return false;
-	data[0] = atoll(strrchr(place, '/') + 1);
-	data[1] = bytes;
-	undo_log_add(UNDO_CLONED, serial, file->path, &file->status, from, data, sizeof(data));
+	clone_record(file, serial, place, from, bytes);
 	return true;
 }

@@ -10,4 +10,7 @@
  */
 bool clone_save(const struct target *file, uint64_t serial, off_t from, off_t bytes);
 
+/* Records that a saved file begins with the old bytes of a range. */
+void clone_record(const struct target *file, uint64_t serial, const char *place, off_t from, off_t bytes);
+
 #endif

@@ -24,6 +24,7 @@
 #include "first_guard.h"
 #include "forwarding.h"
 #include "holders.h"
+#include "large_files.h"
 #include "lease.h"
 #include "left_directories.h"
 #include "processes.h"
@@ -196,6 +197,8 @@ static bool carry_out(const char *verb, const char *argument)
 		undo_log_sync();
 	if (strcmp(verb, "protect") == 0 && changes->is_whole() && !has_ended && !lease->protect())
 		undo_log_give_up("it waits for a common checkpoint of its parts");
+	if (strcmp(verb, "protect") == 0 && undo_log_is_whole())
+		large_files_update();
 	if (strcmp(verb, "withdraw") == 0)
 		undo_log_give_up("%s", argument);
 	is_whole = changes->is_whole() && !has_ended;

@@ -69,7 +69,7 @@ void undo_log_begin(const char *directory, const char *number)
 	snprintf(path, sizeof(path), "%s/undo", directory);
 	snprintf(saved, sizeof(saved), "%s/undo/%s.saved", directory, number);
 	unsynced_parent = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	file = unsynced_parent < 0 ? -1 : openat(unsynced_parent, number, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	file = unsynced_parent < 0 ? -1 : openat(unsynced_parent, number, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (file < 0 || write(file, first_line, strlen(first_line)) < 0 || mkdir(saved, 0700) != 0)
 		give_up_writing(errno);
 	record_count = 0;
@@ -140,7 +140,7 @@ void undo_log_add(enum undo_kind kind, uint64_t serial, const char *path, const 
 static void pad(void)
 {
 	static const char zeros[64 << 10];
-	off_t end = lseek(file, 0, SEEK_CUR);
+	off_t end = undo_log_size();
 
 	if (end > padded_bytes && pwrite(file, zeros, sizeof(zeros), end) > 0)
 		padded_bytes = end + (off_t)sizeof(zeros);
@@ -158,6 +158,16 @@ void undo_log_sync(void)
 		close(unsynced_parent);
 	unsynced_parent = -1;
 	is_dirty = false;
+}
+
+off_t undo_log_size(void)
+{
+	return lseek(file, 0, SEEK_CUR);
+}
+
+bool undo_log_read(off_t offset, void *data, size_t bytes)
+{
+	return pread(file, data, bytes, offset) == (ssize_t)bytes;
 }
 
 const char *undo_log_new_place(void)

@@ -7,6 +7,9 @@
 #include <stdint.h>
 #include <sys/stat.h>
 
+/* Max size of the old bytes in one record. */
+enum { UNDO_BLOCK_BYTES = 64 << 10 };
+
 enum undo_kind {
 	UNDO_CREATED = 1,
 	UNDO_REMOVED,
@@ -43,6 +46,12 @@ void undo_log_add_lazily(enum undo_kind kind, uint64_t serial, const char *path,
 
 /* Waits until all records up to the last one of undo_log_add are on the disk. */
 void undo_log_sync(void);
+
+/* Returns the offset behind the last record. */
+off_t undo_log_size(void);
+
+/* Reads bytes of the records. Returns false after a failure. */
+bool undo_log_read(off_t offset, void *data, size_t bytes);
 
 /* Returns a new path for a saved file, which is valid until the next call. */
 const char *undo_log_new_place(void);
