@@ -146,6 +146,9 @@ static _Noreturn void follow_moved_job(void)
 	note_detached();
 	channel_cut();
 	status = node_await_job(job_id);
+	for (int fd = STDOUT_FILENO; fd < STREAMS; fd++)
+		if (job->modes[fd] == STREAM_REOPENED)
+			streams_skip_output(fd);
 	if (status < 0)
 		errx(EX_UNAVAILABLE, "job %s is lost; see `fulcrum jobs`", job_id);
 	job_ended = true;

@@ -21,6 +21,8 @@
 
 #define NULL_DEVICE makedev(1, 3)
 
+static bool prefers_files;
+
 /* Returns the next name of a directory in /proc that is a number, or -1 at the end. */
 static int next_number(DIR *directory)
 {
@@ -116,12 +118,25 @@ static bool owns_offset(int fd, bool writes)
 	return owns;
 }
 
+void streams_skip_output(int fd)
+{
+	struct statx file;
+
+	if (statx(fd, "", AT_EMPTY_PATH | AT_STATX_FORCE_SYNC, STATX_SIZE, &file) == 0)
+		lseek(fd, (off_t)file.stx_size, SEEK_SET);
+}
+
+void streams_prefer_files(void)
+{
+	prefers_files = true;
+}
+
 static bool may_reopen(int fd, int flags)
 {
 	struct statfs system;
 
 	if ((flags & O_APPEND) == 0)
-		return owns_offset(fd, (flags & O_ACCMODE) != O_RDONLY);
+		return owns_offset(fd, (flags & O_ACCMODE) != O_RDONLY && !prefers_files);
 	/* If several clients of an NFS server append to one file, data gets lost (open(2)). */
 	return fstatfs(fd, &system) == 0 && system.f_type != NFS_SUPER_MAGIC;
 }

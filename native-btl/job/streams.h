@@ -16,4 +16,10 @@ void streams_finish(const struct job_start *start, const struct job_end *end);
 /* Closes a standard stream. /dev/null takes its number, so that no other descriptor gets it. */
 void streams_close(int fd);
 
+/* Lets the caller continue behind the output that the job has written on other nodes. */
+void streams_skip_output(int fd);
+
+/* Lets the job open its output again even if the waiting parent shares the offset. A relayed job cannot be protected. */
+void streams_prefer_files(void);
+
 #endif

@@ -26,6 +26,7 @@
 #include "../job/part.h"
 #include "../job/relay_process.h"
 #include "../job/remote_start.h"
+#include "../job/streams.h"
 #include "../self/conversation.h"
 #include "../self/output.h"
 #include "numpy_version.h"
@@ -279,6 +280,7 @@ static void run_remotely(const struct options *options, char **program)
 		for (const char *const *word = protection_exception_options(); *word != NULL && count < MAX_REMOTE_WORDS - 2; word++)
 			words[count++] = *word;
 		protection_cancel();
+		streams_prefer_files();
 		relay_detach_at_start();
 	}
 	words[count] = "--";

@@ -82,7 +82,17 @@ public final class ProtectedJobs {
         return slurm.checkpointObstacle(job).map(cause -> new MoveResult.Refused(List.of(Obstacle.SLURM.blocker(cause))));
     }
 
+    /** The next poll of the guard comes too late to keep the rule from starting another checkpoint. */
     private MoveResult write(Job job) {
+        MoveResult result = attempt(job);
+        if (result.succeeded()) {
+            ports.controller().observe(job, running -> running.withCheckpoints(running.checkpoints()
+                    .map(known -> new RunningJob.Checkpoints(known.intervalMillis(), false, known.reportedProblem()))));
+        }
+        return result;
+    }
+
+    private MoveResult attempt(Job job) {
         return slurmRefusal(job)
                 .or(() -> wantedBy(job).filter(_ -> !job.isProtected()).map(wanted -> starts.protectLate(job, wanted)))
                 .orElseGet(() -> ports.engine().checkpoint(job));

@@ -254,13 +254,13 @@ public final class StoreWatch {
                 .flatMap(entry -> checkpointIn(entry, startNanos).stream())
                 .toList();
         Set<String> undecided =
-                fencing.tend(checkpoints, () -> ports.observations().request(Observations.Kind.STORE));
+                fencing.tend(checkpoints.stream().flatMap(ListedCheckpoint::ofAllParts).toList(), () -> ports.observations().request(Observations.Kind.STORE));
         boolean hasExpired = false;
         for (ListedCheckpoint checkpoint : checkpoints) {
             StoreEntry entry = checkpoint.entry();
             try {
                 if (checkpoint.hasEnded()
-                        && !undecided.contains(checkpoint.label().node())
+                        && checkpoint.ofAllParts().noneMatch(part -> undecided.contains(part.label().node()))
                         && ports.moves().checkpoints().expire(entry)) {
                     hasExpired = true;
                     LOG.warn(

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.jobmanager;
 
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
@@ -13,6 +15,16 @@ final class NoCheckpoints implements JobCheckpoints {
     @Override
     public MoveResult take(Job job) {
         return new MoveResult.Refused(List.of(Obstacle.UNPROTECTED.blocker("the job has no guard")));
+    }
+
+    @Override
+    public MoveResult join(Job part, CheckpointPeers peers) {
+        return take(part);
+    }
+
+    @Override
+    public MoveResult guardFurtherParts(Job first, boolean isLate) {
+        return take(first);
     }
 
     @Override
@@ -45,7 +57,7 @@ final class NoCheckpoints implements JobCheckpoints {
     }
 
     @Override
-    public void noteNodeOff(StoreEntry entry) {}
+    public void noteNodeOff(StoreEntry entry, int position) {}
 
     @Override
     public void removeRolledBackFiles() {}

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job.move;
 
+import org.fulcrum.runtime.job.holding.UsedFile;
+
 import java.util.stream.Stream;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.CheckpointHome;
@@ -44,6 +46,7 @@ public final class CheckpointDestination extends ImageDestination {
     private final CheckpointPeers peers;
  private final CheckpointHome home;
  private final int position;
+ private final boolean hasPeers;
  private final JobIncrements increments;
     private @Nullable CheckpointDraft files;
     private long offeredBytes;
@@ -63,6 +66,7 @@ public final class CheckpointDestination extends ImageDestination {
         this.peers = peers;
         home = peers.leader().orElse(homeOf(record));
         position = job.position();
+ hasPeers = job.hasPeers();
         increments = context.increments().take(record.keeper(), home.image());
     }
 
@@ -79,6 +83,14 @@ public final class CheckpointDestination extends ImageDestination {
     @Override
     public boolean leavesJobAtHome() {
         return true;
+    }
+
+    /** The daemons of other nodes would report the owners of these mailboxes as ended after a restart. */
+    @Override
+    public List<Reason> check(Examination running) {
+        return hasPeers && running.inventory().files().stream().anyMatch(file -> file.has(UsedFile.Use.MAILBOX))
+                ? List.of(Obstacle.UNPROTECTED.blocker("it uses DiCOM, which a checkpoint of several nodes cannot contain; let its MPI use TCP"))
+                : super.check(running);
     }
 
     /** In the pause, a full disk fails the checkpoint soon enough. */

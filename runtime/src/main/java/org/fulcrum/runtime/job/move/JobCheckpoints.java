@@ -59,8 +59,8 @@ public interface JobCheckpoints {
     /** Lets a job count as stored whose lease has ended. Returns false if the lease has changed meanwhile. */
     boolean expire(StoreEntry entry) throws IOException;
 
-    /** Stores the proof that the node of an entry's label was switched off after the entry was listed. */
-    void noteNodeOff(StoreEntry entry) throws IOException;
+    /** Stores the proof that the home of a part of an entry was switched off after the entry was listed. */
+    void noteNodeOff(StoreEntry entry, int position) throws IOException;
 
     /** Removes what rollbacks have kept for 7 days. */
     void removeRolledBackFiles() throws IOException;

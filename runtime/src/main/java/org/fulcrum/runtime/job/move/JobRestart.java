@@ -136,12 +136,12 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         return label.parts().isEmpty() ? label.node() : "one of its " + (label.parts().size() + 1) + " nodes";
     }
 
-    /** A fenced node has its note beside the label. */
+    
     private boolean areAllHomesOff(CheckpointFiles files, CheckpointFiles.Crash crash) {
         return label.parts().isEmpty()
                 ? crash.isNodeOff()
                 : IntStream.rangeClosed(0, label.parts().size())
-                        .allMatch(position -> position == 0 && crash.isNodeOff() || files.isPartOff(position, label.job().epoch()));
+                        .allMatch(position -> files.isPartOff(position, label.job().epoch()));
     }
 
     /**

@@ -265,13 +265,13 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         boolean hasDied = hasRun && own.filter(ImageLease::expires).isPresent();
         boolean hasRebooted = hasRun
                 && !arrival.copy().boot().equals(ProcFs.currentBoot())
-                && !entry.hasNodeOff(arrival.job().epoch());
+                && !entry.hasNodeOff(arrival.job().epoch(), 0);
         if (!isUnused && !hasDied && !hasRebooted) {
             return;
         }
         change(entry, arrival, directory -> {
  if (hasRebooted && !isUnused) {
-                directory.checkpointFiles().noteNodeOff(arrival.job().epoch());
+                directory.checkpointFiles().noteNodeOff(arrival.job().epoch(), 0);
             }
             if (isUnused) {
                 directory.checkpointFiles().removeAll();
@@ -302,16 +302,16 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
     }
 
     @Override
-    public void noteNodeOff(StoreEntry entry) throws IOException {
+    public void noteNodeOff(StoreEntry entry, int position) throws IOException {
         try (UserAgent agent = context.agentOf(entry.user(), 0)) {
             context.store()
                     .open(agent, entry.name())
                     .checkpointFiles()
-                    .noteNodeOff(entry.label().orElseThrow().job().epoch());
-        }
-    }
+                    .noteNodeOff(entry.label().orElseThrow().job().epoch(), position);
+ }
+ }
 
-    /** Each renewal sets the time of the directory, by the clock of the file server. */
+ /** Each renewal sets the time of the directory, by the clock of the file server. */
     private static boolean expire(StoreEntry entry, ImageDirectory directory) {
         StoredJob label = entry.label().orElseThrow();
         if (!directory.lease().equals(entry.lease())) {

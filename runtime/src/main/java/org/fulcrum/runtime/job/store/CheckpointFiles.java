@@ -112,8 +112,8 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
         remove(Set.of(ImageDirectory.imageName(number), ImageDirectory.PAGES + number)::contains);
     }
 
-    static String nodeOffName(long epoch) {
-        return "off." + epoch;
+    static String nodeOffName(long epoch, int position) {
+ return "off." + epoch + (position == 0 ? "" : ".p" + position);
     }
 
     /** Keeps the last home from committing a checkpoint. Its draft of a label exists before it checks its lease. */
@@ -148,20 +148,20 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     }
 
     /** Notes that a home has been switched off since the job ran there. */
-    public void noteNodeOff(long epoch) {
-        note(nodeOffName(epoch));
+    public void noteNodeOff(long epoch, int position) {
+ note(nodeOffName(epoch, position));
     }
 
-    /** Notes that no late write of a part's home can arrive. {@code epoch} is that of the first part. */
+    /** Notes that no late write of a part's home can arrive. Leaves the time of the job's directory, which stands for the last renewal. {@code epoch} is that of the first part. */
     public void notePartOff(int position, long epoch) {
         ImageDirectory part = directory.ofPart(position);
         part.createForPart();
-        part.checkpointFiles().noteNodeOff(epoch);
+        part.checkpointFiles().noteNodeOff(epoch, 0);
     }
 
-    /** Returns whether {@link #notePartOff} has been called. */
+    /** Returns whether {@link #notePartOff} or {@link #noteNodeOff} has been called for a part. */
     public boolean isPartOff(int position, long epoch) {
-        return directory.ofPart(position).names().contains(nodeOffName(epoch));
+        return directory.ofPart(position).names().contains(nodeOffName(epoch, 0)) || directory.names().contains(nodeOffName(epoch, position));
     }
 
     private void note(String name) {
@@ -180,6 +180,6 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
                 .filter(name -> name.matches(Pattern.quote(EXPIRED + epoch) + "\\.[0-9]{1,18}"))
                 .map(name -> Long.valueOf(name.substring(name.lastIndexOf('.') + 1)))
                 .max(Long::compare)
-                .map(millis -> new Crash(millis, names.contains(nodeOffName(epoch))));
+                .map(millis -> new Crash(millis, names.contains(nodeOffName(epoch, 0))));
     }
 }

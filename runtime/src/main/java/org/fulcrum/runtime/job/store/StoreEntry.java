@@ -99,7 +99,7 @@ public record StoreEntry(
     }
 
     /** Returns whether a home of the job has reported that it was switched off. */
-    public boolean hasNodeOff(long epoch) {
-        return files.contains(CheckpointFiles.nodeOffName(epoch));
+    public boolean hasNodeOff(long epoch, int position) {
+ return files.contains(CheckpointFiles.nodeOffName(epoch, position));
     }
 }

@@ -54,9 +54,9 @@ public final class Fencing {
     /** The copies whose nodes were switched off, until their directories have that proof. */
     private final Set<Copy> switchedOff = new HashSet<>();
 
-    private record Copy(String directory, long epoch) {
+    private record Copy(String directory, int position, long epoch) {
         static Copy of(ListedCheckpoint checkpoint) {
-            return new Copy(checkpoint.entry().name(), checkpoint.label().job().epoch());
+            return new Copy(checkpoint.entry().name(), checkpoint.label().job().position(), checkpoint.label().job().epoch());
         }
     }
 
@@ -129,7 +129,7 @@ public final class Fencing {
     /** The time of the directory stands for the last renewal. So the proof waits until the lease has ended. */
     private void storeProof(ListedCheckpoint checkpoint) {
         try {
-            moves.checkpoints().noteNodeOff(checkpoint.entry());
+            moves.checkpoints().noteNodeOff(checkpoint.entry(), checkpoint.label().job().position());
         } catch (IOException | RuntimeException e) {
             LOG.warn(
                     LogEvent.FILE_ERROR,

@@ -42,7 +42,7 @@ public record SiteContacts(
         for (ListedCheckpoint checkpoint : checkpoints) {
             checkpoint
                     .copyOn(node)
-                    .ifPresent(copy -> copies.put(checkpoint.entry().jobId(), copy));
+                    .ifPresent(copy -> copies.put(checkpoint.label().job().id(), copy));
         }
         return FenceVerdict.of(
                 new FenceVerdict.Suspect(contactWith(node, outage.isPresent()), jobs, hasOtherPrograms, copies),

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
+import org.fulcrum.runtime.job.store.CheckpointPeers;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +38,16 @@ record VirtualCheckpoints(VirtualDaemon daemon) implements JobCheckpoints {
         } catch (IOException e) {
             return new MoveResult.Refused(List.of(Obstacle.STORAGE.blocker(Failures.describe(e))));
         }
+    }
+
+    @Override
+    public MoveResult join(Job part, CheckpointPeers peers) {
+        throw new UnsupportedOperationException("no schedule protects a job with several parts");
+    }
+
+    @Override
+    public MoveResult guardFurtherParts(Job first, boolean isLate) {
+        throw new UnsupportedOperationException("no schedule protects a job with several parts");
     }
 
     @Override
@@ -100,7 +112,7 @@ record VirtualCheckpoints(VirtualDaemon daemon) implements JobCheckpoints {
     }
 
     @Override
-    public void noteNodeOff(StoreEntry entry) {
+    public void noteNodeOff(StoreEntry entry, int position) {
         throw new UnsupportedOperationException("the simulation has no fencing");
     }
 
