@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Starts three nodes on this machine, real programs on the first node, and a console. Moves one program, reboots two
-# nodes below a job, switches off the node with the mpirun of an MPI job, and cuts the power below a protected job. Then
+# nodes below a job, switches off the node with the mpirun of an MPI job, and cuts the power below a protected MPI job. Then
 # the cluster runs until Ctrl-C or until the terminal is closed.
 set -euo pipefail
 
@@ -19,7 +19,7 @@ usage: ./fulcrum demo [--once]
 
 Starts three nodes on this machine and several programs on the first node. Opens the console and moves one program.
 Then reboots two nodes, one after the other, while a job runs on them. An MPI job outlives the node with its
-mpirun. Finally, a protected job survives a power failure without any warning.
+mpirun. Finally, a protected MPI job survives a power failure without any warning.
 Ctrl-C ends the demo and removes the nodes.
 
   --once   end when the picture of the console is stored
@@ -197,19 +197,32 @@ switch_off_the_node_of_mpirun() {
 # Each step appends to one file, and replaces another one. A step that ran twice would show in both.
 start_protected_job() {
   sum_directory=$job_directory/sum
-  mkdir "$sum_directory"
+  install -d -o nobody "$sum_directory"
   cat >"$sum_directory/sum.sh" <<'END'
+mpirun --map-by node --bind-to none --mca mpi_yield_when_idle 1 -n 2 ../mpi/round_trips 16 end >mpi.txt &
+until grep -qx ready mpi.txt; do sleep 0.1; done
 echo 0 >sum
 for step in $(seq 12); do
   echo $(($(cat sum) + step)) >next && mv next sum
-  echo "step $step on $(hostname): the sum is $(cat sum)"
+  echo "step $step: the sum is $(cat sum)"
   sleep 0.5
+  # The power fails at this point.
+  while [ $step = 7 ] && [ ! -e ../power-has-failed ]; do sleep 0.1; done
 done
+touch end
+wait
+tail -n 1 mpi.txt
 END
-  on n3 env -C "$sum_directory" bash -c 'for fd in {3..254}; do exec {fd}>&-; done
-    exec fulcrum run --name sum --protect 2s -- sh sum.sh >sum.txt 2>&1' >/dev/null 2>&1 &
+  on n1 setpriv --reuid=nobody --regid=nogroup --clear-groups env -C "$sum_directory" HOME="$sum_directory" \
+    bash -c 'for fd in {3..254}; do exec {fd}>&-; done
+    exec fulcrum run --name sum --nodes n3,n2 --protect 2s -- sh sum.sh >sum.txt 2>&1' >/dev/null 2>&1 &
   disown
-  until_deadline 60 grep -q '^step 7 ' "$sum_directory/sum.txt" || die "the protected job did not start: $(cat "$sum_directory/sum.txt")"
+  until_deadline 60 grep -q '^step 7:' "$sum_directory/sum.txt" || die "the protected job did not start: $(cat "$sum_directory/sum.txt")"
+  until_deadline 60 has_checkpoint sum || die "the protected job has no checkpoint: $(on n1 fulcrum jobs --name sum)"
+}
+
+has_checkpoint() { # NAME
+  [[ $(on n1 fulcrum jobs --name "$1") == *'its last checkpoint'* ]]
 }
 
 cut_the_power_below_a_job() {
@@ -217,14 +230,15 @@ cut_the_power_below_a_job() {
     say "the counter has no checkpoints, so it leaves n3 before the power failure:  fulcrum migrate $counter home"
     on n1 fulcrum migrate "$counter" home
   fi
-  say 'on n3: a script that adds up numbers in a file:  fulcrum run --protect 2s -- sh sum.sh'
+  say 'on n3 and n2: two MPI ranks, and a script that adds up numbers:  fulcrum run --nodes n3,n2 --protect 2s -- sh sum.sh'
   start_protected_job
   "$lab" off n3
   say "n3 has lost its power without a warning, after $(tail -n 1 "$sum_directory/sum.txt")"
-  until_deadline 90 grep -q '^step 12 ' "$sum_directory/sum.txt" || die 'the protected job has not restarted'
+  touch "$job_directory/power-has-failed"
+  until_deadline 90 grep -q ' errors=0$' "$sum_directory/sum.txt" || die 'the protected job has not restarted'
   say 'the job has restarted from its checkpoint, and its files are as if it had run once:'
   cat "$sum_directory/sum.txt"
-  [ "$(cat "$sum_directory/sum") $(wc -l <"$sum_directory/sum.txt")" = '78 12' ] || die 'the files of the protected job are wrong'
+  [ "$(cat "$sum_directory/sum") $(wc -l <"$sum_directory/sum.txt")" = '78 13' ] || die 'the files of the protected job are wrong'
   "$lab" on n3
 }
 

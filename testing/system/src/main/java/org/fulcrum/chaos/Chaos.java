@@ -52,7 +52,7 @@ public final class Chaos {
             }
         }
         try (Lab lab = ChaosLab.up(options)) {
-            if (options.subject() == ChaosOptions.Subject.PROTECTED_JOBS) {
+            if (options.subject().isProtected()) {
                 return new ProtectedChaos(lab, options).runAll();
             }
             return options.subject() == ChaosOptions.Subject.JOBS
@@ -64,7 +64,7 @@ public final class Chaos {
     private static String help() {
         return """
             usage: ./fulcrum lab chaos [--moves N] [--faults | --vm] [--sites | --jobs | --parts] [--config LINE]... [--seed S] [--programs K] [--json]
-                   ./fulcrum lab chaos --crashes N [--config LINE]... [--seed S] [--programs K] [--json]
+                   ./fulcrum lab chaos --crashes N [--parts] [--config LINE]... [--seed S] [--programs K] [--json]
 
             Moves programs at random between the three nodes of a separate lab. Each program must end with the same
             result as without moves. Any other result is printed as a divergence. The moves have random wanted
@@ -77,7 +77,8 @@ public final class Chaos {
               --parts        move the parts of jobs with three nodes, two at once; --faults then causes an error, kills the
                              runtime, or cuts the link at each fault point
               --crashes N    move nothing, but run protected jobs on five nodes and on GlusterFS; cut the power or the link
-                             of a node, or kill its runtime, N times. No job may have two copies at once
+                             of a node, or kill its runtime, N times. No job may have two copies at once. With --parts,
+                                 each job has two nodes
               --config LINE  add KEY=VALUE to the configuration of all nodes, or 'NODE: KEY=VALUE' to that of one
               --vm           run n3 as a virtual machine with Debian's kernel and a basic processor; ten times slower
               --seed S       repeat the random choices of an earlier run; by default, the seed is new and is printed

@@ -45,7 +45,13 @@ record ChaosOptions(
         JOBS,
         PARTS,
         /** Protected jobs, whose nodes fail. */
-        PROTECTED_JOBS
+        PROTECTED_JOBS,
+        /** Like {@link #PROTECTED_JOBS}, with two nodes per job. */
+        PROTECTED_PARTS;
+
+        boolean isProtected() {
+            return this == PROTECTED_JOBS || this == PROTECTED_PARTS;
+        }
     }
 
     /**
@@ -90,27 +96,25 @@ record ChaosOptions(
             throw new IllegalArgumentException("--parts cannot be combined with --jobs, --vm or --sites");
         }
         if (crashes.isPresent()
-                && (parts
-                        || jobs
+                && (jobs
                         || machine
                         || sites
                         || faults
                         || List.of(arguments).contains("--moves"))) {
             throw new IllegalArgumentException(
-                    "--crashes cannot be combined with --moves, --faults, --jobs, --parts, --vm or --sites");
+                    "--crashes cannot be combined with --moves, --faults, --jobs, --vm or --sites");
         }
         if (machine && faults) {
             throw new IllegalArgumentException(
                     "--vm and --faults cannot be combined: faults do not reach a virtual machine");
         }
         Subject subject = crashes.isPresent()
-                ? Subject.PROTECTED_JOBS
-                : parts ? Subject.PARTS : jobs ? Subject.JOBS : Subject.PROGRAMS;
+                ? parts ? Subject.PROTECTED_PARTS : Subject.PROTECTED_JOBS : parts ? Subject.PARTS : jobs ? Subject.JOBS : Subject.PROGRAMS;
         int count = programs.orElse(
                 switch (subject) {
                     case PROGRAMS -> DEFAULT_PROGRAMS;
                     case JOBS -> JobKind.mix().size();
-                    case PARTS -> DEFAULT_JOBS_WITH_PARTS;
+                    case PARTS, PROTECTED_PARTS -> DEFAULT_JOBS_WITH_PARTS;
                     case PROTECTED_JOBS -> DEFAULT_PROTECTED_JOBS;
                 });
         return new ChaosOptions(
@@ -127,7 +131,7 @@ record ChaosOptions(
 
     /** Returns the arguments of {@code lab up}. */
     List<String> labArguments() {
-        boolean hasVolume = subject == Subject.PROTECTED_JOBS;
+        boolean hasVolume = subject.isProtected();
         List<String> nodes = hasVolume ? ProtectedChaos.NODES : Chaos.NODES;
         List<String> words = new ArrayList<>(
                 sites ? List.of("--site", "a:2", "--site", "b:1") : List.of("--nodes", Integer.toString(nodes.size())));

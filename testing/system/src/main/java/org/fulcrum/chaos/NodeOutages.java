@@ -17,7 +17,7 @@ import org.fulcrum.lab.NodeRuntime;
  * Lets the nodes of a lab fail, and repairs them. A cut link also interrupts the shared storage. Thread-safe for
  * different nodes.
  */
-record NodeOutages(Lab lab, GlusterVolume volume) {
+record NodeOutages(Lab lab, GlusterVolume volume, String mountOptions) {
 
     /** The kinds of outages, with the ranges of their times in seconds. The lease of a lab has 10 s. */
     enum Kind {
@@ -66,13 +66,19 @@ record NodeOutages(Lab lab, GlusterVolume volume) {
 
     /** Mounts the volume on a node, and gives the node a fence.command that needs a permit. */
     void prepare(String node) throws IOException {
-        volume.mount(node, "");
+ mount(node);
         Files.writeString(
                 new NodeRuntime(lab, node).configFile(),
                 "fence.command=cd " + lab.stateDirectory()
                         + " && flock $1/node.properties sh -c 'test -e $0/permit && bin/lab-fence $0' $1\n",
                 StandardOpenOption.APPEND);
         lab.fulcrum(node, "reload").requireSuccess();
+    }
+
+    /** The link tells files.py where it runs. It comes first, because a job can arrive as soon as the volume is there. */
+    private void mount(String node) {
+        lab.exec(node, "sh", "-c", "mkdir -p /run/fulcrum && ln -sfn $0 /run/fulcrum/chaos-node", node).requireSuccess();
+        volume.mount(node, mountOptions);
     }
 
     /** Returns when the node's runtime answers again. Returns whether a fence has switched the node off. */
@@ -106,7 +112,7 @@ record NodeOutages(Lab lab, GlusterVolume volume) {
         boolean isOff = Files.exists(state.resolve("off"));
         if (isOff) {
             lab.script("on", node, "--no-wait").requireSuccess();
-            volume.mount(node, "");
+ mount(node);
         } else {
             link.restore();
             if (killsRuntime) {

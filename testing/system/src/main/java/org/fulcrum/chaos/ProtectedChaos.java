@@ -1,5 +1,7 @@
 package org.fulcrum.chaos;
 
+import java.util.stream.IntStream;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
@@ -32,7 +34,10 @@ final class ProtectedChaos {
     /** After this many outages, the jobs end and are checked, and new jobs begin. */
     private static final int OUTAGES_PER_SET = 40;
 
-    private static final int MAX_PAUSE_MILLIS = 2_000;
+    /** The parts of a job read what the other part has just written. */
+ private static final String COHERENT = "--entry-timeout=0 --attribute-timeout=0";
+
+ private static final int MAX_PAUSE_MILLIS = 2_000;
 
     private final Lab lab;
     private final ChaosOptions options;
@@ -50,7 +55,7 @@ final class ProtectedChaos {
     Tally runAll() throws InterruptedException {
         System.err.println("chaos: seed " + options.seed());
         try {
-            NodeOutages outages = new NodeOutages(lab, new GlusterVolume(lab));
+            NodeOutages outages = new NodeOutages(lab, new GlusterVolume(lab), hasParts() ? COHERENT : "");
             for (String node : NODES) {
                 outages.prepare(node);
             }
@@ -65,10 +70,14 @@ final class ProtectedChaos {
         return tally;
     }
 
-    private void startJobs() throws IOException {
+    private boolean hasParts() {
+ return options.subject() == ChaosOptions.Subject.PROTECTED_PARTS;
+ }
+
+ private void startJobs() throws IOException {
         List<ProtectedChaosJob> started = new ArrayList<>();
         for (int i = 0; i < options.programs(); i++) {
-            started.add(new ProtectedChaosJob(lab, NODES.get(i % NODES.size())));
+            started.add(new ProtectedChaosJob(lab, IntStream.range(i, hasParts() ? i + 2 : i + 1).mapToObj(index -> NODES.get(index % NODES.size())).toList()));
         }
         jobs = started;
     }
@@ -111,7 +120,7 @@ final class ProtectedChaos {
         while (System.nanoTime() - deadline < 0) {
             Thread.sleep(polls.nextInt(MAX_PAUSE_MILLIS));
             List<String> homes = jobs.stream()
-                    .flatMap(job -> job.node().stream())
+                    .flatMap(job -> job.nodes().stream())
                     .filter(node -> !disturbed.contains(node))
                     .toList();
             if (!homes.isEmpty() && disturbed.size() < MAX_CONCURRENT_OUTAGES) {
@@ -153,10 +162,10 @@ final class ProtectedChaos {
                 () -> {
                     resumeExhaustedJobs();
                     return jobs.stream()
-                            .allMatch(job -> job.node().isPresent() || job.wasLostUnprotected(NODES.getFirst()));
+                            .allMatch(job -> !job.nodes().isEmpty() || job.wasLostUnprotected(NODES.getFirst()));
                 },
                 () -> jobs.stream()
-                        .filter(job -> job.node().isEmpty())
+                        .filter(job -> job.nodes().isEmpty())
                         .map(job -> lab.fulcrum(healthyNode(), "jobs", job.id()).text())
                         .toList());
         for (ProtectedChaosJob job : jobs) {

@@ -1,5 +1,8 @@
 package org.fulcrum.chaos;
 
+import java.util.stream.IntStream;
+import java.util.List;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,11 +21,11 @@ final class ProtectedChaosJob {
     /** A job that has not reported for this time is dead or frozen. */
     private static final long SILENCE_MILLIS = 1_500;
 
-    /** $0 is the directory on the volume, and $1 is the directory that controls the job. */
+    /** $0 is the directory on the volume, $1 is the directory that controls the job, and $2 has further options. */
     private static final String START = """
             install -d -o 61000 "$0" && cd "$0" && chown -R 61000 "$1" && chmod 755 "$1" && umask 22 &&
               setpriv --reuid 61000 --regid 61000 --clear-groups setsid -f sh -c \\
-                'exec fulcrum run --protect 3s --protect-except "$0" -- /usr/bin/python3 -I "$0/files.py" "$0" >out 2>&1' "$1" </dev/null >/dev/null 2>&1
+                'exec fulcrum run $1 --protect 3s --protect-except "$0" -- /usr/bin/python3 -I "$0/files.py" "$0" >out 2>&1' "$1" "$2" </dev/null >/dev/null 2>&1
             """;
 
     private static final String COMPARE = """
@@ -35,32 +38,45 @@ final class ProtectedChaosJob {
     private final Lab lab;
     private final Path control;
     private final String directory;
-    private final String id;
+    private final int partCount;
+ private final String id;
 
-    /** Starts the job, and waits for its first report. */
-    ProtectedChaosJob(Lab lab, String home) throws IOException {
+    /** Starts the job with one part per home, and waits for its first checkpoint. */
+    ProtectedChaosJob(Lab lab, List<String> homes) throws IOException {
+ String home = homes.getFirst();
+ partCount = homes.size();
         this.lab = lab;
         control = Files.createTempDirectory(lab.stateDirectory(), LABEL);
         directory = "/mnt/" + control.getFileName();
         try (InputStream script = Objects.requireNonNull(ProtectedChaosJob.class.getResourceAsStream("files.py"))) {
             Files.copy(script, control.resolve("files.py"));
         }
-        Files.createFile(control.resolve("trace"));
-        lab.exec(home, "sh", "-c", START, directory, control.toString()).requireSuccess();
+        for (int part = 0; part < partCount; part++) {
+ Files.createFile(traceFile(part));
+ }
+        lab.exec(home, "sh", "-c", START, directory, control.toString(), partCount == 1 ? "" : "--nodes=" + String.join(",", homes)).requireSuccess();
         ChaosLab.await(
                 "a protected job starts",
-                () -> trace().jobId().isPresent(),
+                () -> trace(0).jobId().filter(job -> lab.fulcrum(home, "jobs", job).text().contains("last checkpoint")).isPresent(),
                 () -> lab.exec(home, "cat", directory + "/out").text());
-        id = trace().jobId().orElseThrow();
+        id = trace(0).jobId().orElseThrow();
     }
 
     String id() {
         return id;
     }
 
-    private CopyTrace trace() {
+    private Path traceFile(int part) {
+        return control.resolve("trace" + part);
+    }
+
+    private Optional<String> overlap() {
+        return IntStream.range(0, partCount).boxed().flatMap(part -> trace(part).overlap().stream()).findFirst();
+    }
+
+    private CopyTrace trace(int part) {
         try {
-            String text = Files.readString(control.resolve("trace"));
+            String text = Files.readString(traceFile(part));
             return new CopyTrace(
                     text.substring(0, text.lastIndexOf('\n') + 1).lines().toList());
         } catch (IOException e) {
@@ -68,11 +84,14 @@ final class ProtectedChaosJob {
         }
     }
 
-    /** Returns the node on which the job runs now. */
-    Optional<String> node() {
-        boolean runs =
-                System.currentTimeMillis() - control.resolve("trace").toFile().lastModified() < SILENCE_MILLIS;
-        return runs ? trace().lastNode() : Optional.empty();
+    /** Returns the nodes on which the job runs now; none unless all its parts run. */
+    List<String> nodes() {
+        List<String> nodes = IntStream.range(0, partCount)
+                .filter(part -> System.currentTimeMillis() - traceFile(part).toFile().lastModified() < SILENCE_MILLIS)
+                .boxed()
+                .flatMap(part -> trace(part).lastNode().stream())
+                .toList();
+        return nodes.size() == partCount ? nodes : List.of();
     }
 
     /**
@@ -94,11 +113,10 @@ final class ProtectedChaosJob {
 
     /** Lets the job end, and compares its status, its output and its files with those of an undisturbed run. */
     void finish(String node, Tally tally) throws IOException {
-        tally.countRestarts(trace().copyCount() - 1);
+        tally.countRestarts(trace(0).copyCount() - 1);
         if (wasLostUnprotected(node)) {
             System.err.println("chaos: job " + id + " has died while it was reported as unprotected");
-            trace().overlap()
-                    .ifPresentOrElse(
+            overlap().ifPresentOrElse(
                             wrong -> tally.addDivergence(LABEL, "job " + id + ": " + wrong),
                             () -> tally.countLostWithHost(LABEL));
             return;
@@ -106,8 +124,7 @@ final class ProtectedChaosJob {
         Files.createFile(control.resolve("end"));
         Lab.CommandResult end = lab.exec(node, ChaosLab.NODE_TIMEOUT, "fulcrum", "wait", id);
         Lab.CommandResult comparison = lab.exec(node, "bash", "-c", COMPARE, directory, control.toString());
-        trace().overlap()
-                .or(() -> Optional.of(comparison.errors() + comparison.text())
+        overlap().or(() -> Optional.of(comparison.errors() + comparison.text())
                         .filter(differences -> !differences.isEmpty()))
                 .or(() -> Optional.of("`fulcrum wait` has received the status " + end.status() + " " + end.errors())
                         .filter(_ -> end.status() != STATUS))

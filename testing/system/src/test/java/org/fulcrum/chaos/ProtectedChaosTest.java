@@ -1,5 +1,8 @@
 package org.fulcrum.chaos;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.fulcrum.lab.Lab;
@@ -14,10 +17,10 @@ import org.junit.jupiter.api.Test;
 @Tag("chaos")
 @Tag("runtime.job")
 class ProtectedChaosTest {
-    @Test
-    void jobsRunOnceAndHaveTheFilesOfAnUndisturbedRun() throws InterruptedException {
-        ChaosOptions options = ChaosOptions.parse(
-                "--crashes", "12", "--seed", Long.toString(Math.floorMod(TestRun.seed(), 1 << 20) + 1));
+    @ParameterizedTest
+    @ValueSource(strings = {"--crashes 12", "--crashes 8 --parts"})
+    void jobsRunOnceAndHaveTheFilesOfAnUndisturbedRun(String arguments) throws InterruptedException {
+        ChaosOptions options = ChaosOptions.parse((arguments + " --seed " + (Math.floorMod(TestRun.seed(), 1 << 20) + 1)).split(" ", -1));
         try (Lab lab = Lab.upWithArguments("t-crashes", options.labArguments().toArray(String[]::new))) {
             Tally tally = new ProtectedChaos(lab, options).runAll();
             assertTrue(tally.isSuccess(false) && tally.restarts() > 0, tally.table(options));

@@ -60,7 +60,7 @@ class DemoTest {
         builder.environment().put("FULCRUM_LAB", LAB);
         builder.environment().put("FULCRUM_JAVA_HOME", System.getProperty("java.home"));
         String output = Lab.awaitResult(builder.start(), Duration.ofMinutes(8)).requireSuccess();
-        assertTrue(output.matches("(?s).*step 1 on n3: .*step 12 on n[12]: the sum is 78\n.*"), output);
+        assertTrue(output.matches("(?s).*n3 has lost its power.*step 12: the sum is 78\n[^\n]* errors=0\n.*"), output);
     }
 
     /** Returns all processes of this machine whose environment contains the lab's name. */

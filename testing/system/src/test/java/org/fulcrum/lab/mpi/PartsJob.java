@@ -78,7 +78,11 @@ final class PartsJob implements AutoCloseable {
         return id;
     }
 
-    /** Returns the text of a file in the job's directory; empty if there is none. */
+    Path file(String name) {
+ return directory.resolve(name);
+ }
+
+ /** Returns the text of a file in the job's directory; empty if there is none. */
     String text(String name) {
         try {
             return Files.exists(directory.resolve(name))
@@ -121,6 +125,15 @@ final class PartsJob implements AutoCloseable {
                 () -> listed("id", id));
     }
 
+    void awaitProtected() {
+        Waits.until("the job has a checkpoint", TIMEOUT, () -> listed("id", id).filter(job -> job.get("checkpoint").isJsonObject()).isPresent(), () -> listed("id", id) + text("err"));
+    }
+
+    /** Writes a checkpoint. Repeats the order while the job is in a short-lived state. */
+    void checkpoint() {
+        whenNotBusy(() -> order("checkpoint", id));
+    }
+
     Lab.CommandResult order(String... words) {
         return lab.exec(
                 desk,
@@ -143,12 +156,16 @@ final class PartsJob implements AutoCloseable {
      * state.
      */
     void move(String part, String node) {
+ whenNotBusy(() -> migrate(part, node));
+ }
+
+ private static void whenNotBusy(Supplier<Lab.CommandResult> order) {
         AtomicReference<Lab.CommandResult> result = new AtomicReference<>();
         Waits.until(
                 "the job is not busy",
                 TIMEOUT,
                 () -> {
-                    result.set(migrate(part, node));
+                    result.set(order.get());
                     return !requireNonNull(result.get()).errors().contains("job-busy");
                 },
                 () -> requireNonNull(result.get()).errors());

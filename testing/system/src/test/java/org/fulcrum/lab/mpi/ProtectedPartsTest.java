@@ -1,0 +1,231 @@
+package org.fulcrum.lab.mpi;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.AfterAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import org.junit.jupiter.api.Tag;
+import org.fulcrum.lab.Waits;
+import java.util.regex.Pattern;
+import org.fulcrum.testing.SecondTier;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.TestInstance;
+import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.Mpi;
+import java.nio.charset.StandardCharsets;
+import org.fulcrum.testing.ToleratesLoad;
+import java.nio.file.Path;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** Lets protected jobs with parts on n1 and n2 lose a node. n3 gives the orders. */
+@ToleratesLoad
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("lab")
+@Tag("runtime.job")
+@Tag("native-btl.guard")
+@Timeout(value = 400, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ProtectedPartsTest {
+
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final String OPTIONS = "--nodes n1,n2 --protect 1h";
+
+    /**
+     * In step N, the second part renames an old file onto a new one, which the first part then overwrites. Both append to
+     * one log, and the second part keeps its own file open. The step waits for the file goN.
+     */
+    private static final String STEPS = """
+            set -e
+            for i in 1 2; do echo "old $i" >old$i; done
+            coproc SECOND { ssh n2 "cd $PWD; exec 3>open; while read -r i; do mv old\\$i new\\$i; echo \\$i >&3; echo second \\$i >>log; echo; done"; }
+            touch ready
+            for i in 1 2; do
+              until [ -e go$i ]; do sleep 0.05; done
+              : >new$i; echo $i >&${SECOND[1]}; read -r <&${SECOND[0]}
+              echo first $i >>log; cat new$i; echo used >new$i; touch done$i
+            done
+            until [ -e go ]; do sleep 0.05; done
+            """;
+
+    private final Lab lab = Lab.up("t-protparts", NODES.size());
+    private final List<String> switchedOff = new ArrayList<>();
+
+    @AfterEach
+    void switchOn() {
+        switchedOff.forEach(lab::on);
+        switchedOff.clear();
+        PartsJob.assertNothingIsLeft(lab, NODES);
+    }
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
+    private void cutPower(String node) {
+        lab.off(node);
+        switchedOff.add(node);
+    }
+
+    private static void step(PartsJob job, int number) throws IOException {
+        Files.writeString(job.file("go" + number), "");
+        job.awaitFile("done" + number);
+    }
+
+    /** Returns a job that has made its first step before its checkpoint, and its second one after it. */
+    private PartsJob start() throws IOException {
+        PartsJob job = new PartsJob(lab, "n3", OPTIONS, STEPS);
+        job.awaitFile("ready");
+ job.awaitProtected();
+ step(job, 1);
+        job.checkpoint();
+        step(job, 2);
+        return job;
+    }
+
+    private static void assertRanOnce(PartsJob job) throws IOException {
+        assertEquals("old 1\nold 2", job.finish());
+        assertEquals(
+                List.of("1\n2", "second 1\nfirst 1\nsecond 2\nfirst 2", "used"),
+                List.of(job.text("open"), job.text("log"), job.text("new2")));
+    }
+
+    private static void awaitEvent(PartsJob job, String text) {
+        Supplier<String> events = () -> job.order("events")
+                .text()
+                .lines()
+                .filter(line -> line.contains(job.id()))
+                .collect(Collectors.joining("\n"));
+        Waits.until("an event has " + text, PartsJob.TIMEOUT, () -> events.get().contains(text), events::get);
+    }
+
+    private static void awaitRestart(PartsJob job) {
+        awaitEvent(job, "has died on one of its 2 nodes");
+    }
+
+    private void kill(String node, String program) {
+        lab.exec(node, "pkill", "-KILL", "--oldest", "--exact", program).requireSuccess();
+    }
+
+    /** The other part loses its connection and ends the script, which must not count as the end of the job. */
+    @Test
+    void jobRestartsWithItsFilesAfterTheDeathOfAFurtherPart() throws IOException {
+        try (PartsJob job = start()) {
+            kill("n2", "fulcrum-keeper");
+            awaitRestart(job);
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void jobSurvivesAPowerFailure(String node) throws IOException {
+        try (PartsJob job = start()) {
+            cutPower(node);
+            awaitRestart(job);
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @Test
+    void jobIsProtectedAgainAfterMigrationsAndAHibernation() throws IOException {
+        try (PartsJob job = start()) {
+            job.move("n2", "n3");
+            job.awaitProtected();
+            job.order("hibernate", job.id()).requireSuccess();
+            job.order("resume", job.id(), "n3").requireSuccess();
+            job.move("n1", "n2");
+            job.awaitProtected();
+            cutPower("n2");
+            awaitRestart(job);
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void jobOutlivesAGuard(String node) throws IOException {
+        try (PartsJob job = start()) {
+            kill(node, "fulcrum-guard");
+            awaitEvent(job, "was killed");
+            job.checkpoint();
+            cutPower("n2");
+            awaitRestart(job);
+            assertRanOnce(job);
+        }
+    }
+
+    @SecondTier
+    @Test
+    void otherWriterOfAFileThatAFurtherPartHasOpenKeepsTheJobStored() throws IOException {
+        try (PartsJob job = start()) {
+            Path log = Path.of(lab.exec("n1", "sh", "-c", "ls -d $0/checkpoints/*/$1-*/undo/*[0-9]", lab.stateDirectory().toString(), job.id())
+                    .requireSuccess()
+                    .lines()
+                    .toList()
+                    .getLast());
+            Waits.until("the guards have noticed the other writer", PartsJob.TIMEOUT, () -> {
+                lab.exec("n3", "sh", "-c", "echo other >>$0", job.file("open").toString()).requireSuccess();
+                return countOf(job.file("open").toString(), log) > 8;
+            });
+            cutPower("n2");
+            awaitEvent(job, "open was also changed by another program");
+            job.awaitState("stored");
+            job.order("kill", job.id()).requireSuccess();
+            job.awaitState("ended");
+            assertTrue(job.text("open").endsWith("other"));
+        }
+    }
+
+    private static int countOf(String text, Path file) {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1).split(Pattern.quote(text), -1).length - 1;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @SecondTier
+    @Test
+    void localFileOfAFurtherPartEndsTheProtection() throws IOException {
+        lab.exec("n2", "install", "-d", "-m", "1777", "/run/fulcrum/local").requireSuccess();
+        String script = "until [ -e go1 ]; do sleep 0.05; done; ssh n2 touch /run/fulcrum/local/file; touch done1; until [ -e go ]; do sleep 0.05; done";
+        try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, script)) {
+            job.awaitProtected();
+            step(job, 1);
+            awaitEvent(job, "/run/fulcrum/local/file, which is a local file");
+            assertEquals("", job.finish());
+        }
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @CsvSource({"OPEN_MPI_4, fulcrum mpirun --map-by node, n1", "MPICH, mpirun -ppn 1, n2"})
+    void noMessageOfMpiIsLostOrRepeated(Mpi mpi, String command, String node) throws IOException {
+        assumeTrue(mpi.isAvailable(), mpi + " requires micromamba");
+        String launcher = mpi == Mpi.MPICH ? command.replace("mpirun", mpi.command("mpirun")) : command;
+        try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, PartsJob.exchange(launcher + " -n 2", mpi.installIn(lab)))) {
+            job.awaitText("err", "exchange:");
+            job.checkpoint();
+            job.checkpoint();
+            cutPower(node);
+            awaitRestart(job);
+            String output = job.finish();
+            assertTrue(output.endsWith(" errors=0"), output);
+        }
+    }
+}
