@@ -195,6 +195,24 @@ static void prepare_vectors(const __u64 *a)
 		prepare_range(a[0], a[3], bytes);
 }
 
+/* slurm-client.sh sets SLURM_CONF to a file in the directory of the inner Slurm. InnerSlurm.java has the same rule. */
+static bool uses_inner_slurm(pid_t pid)
+{
+	char directory[128] = "", settings[sizeof(directory)] = "", *variable = NULL;
+	FILE *variables = process_open_text(pid, "environ");
+	size_t size_bytes = 0, length;
+
+	while (variables != NULL && getdelim(&variable, &size_bytes, '\0', variables) > 0) {
+		sscanf(variable, "FULCRUM_SLURM_DIRECTORY=%127s", directory);
+		sscanf(variable, "SLURM_CONF=%127s", settings);
+	}
+	free(variable);
+	if (variables != NULL)
+		fclose(variables);
+	length = strlen(directory);
+	return length > 0 && strncmp(settings, directory, length) == 0 && strcmp(settings + length, "/slurm.conf") == 0;
+}
+
 static void prepare_socket(uint64_t address, uint64_t bytes)
 {
 	struct {
@@ -202,9 +220,9 @@ static void prepare_socket(uint64_t address, uint64_t bytes)
 		char end;
 	} name = {0};
 
-	/* srun listens on a port before it starts its tasks. They have no filter. */
-	if (process_number((pid_t)call->pid, "status", "Name:\tsrun\n", 10) == 0)
-		return undo_log_give_up("it has used srun, whose tasks run outside the job");
+	/* srun listens on a port before it starts its tasks. Those of the site's Slurm have no filter. */
+	if (process_number((pid_t)call->pid, "status", "Name:\tsrun\n", 10) == 0 && !uses_inner_slurm((pid_t)call->pid))
+		return undo_log_give_up("it has used srun, whose tasks run outside the job; submit it with FULCRUM_NETWORK=on");
 	read_memory(address, &name, bytes < sizeof(name.socket) ? bytes : sizeof(name.socket));
 	if (name.socket.sun_family == AF_UNIX && *name.socket.sun_path != '\0') {
 		target_of_path(&first, (pid_t)call->pid, AT_FDCWD, name.socket.sun_path, false);

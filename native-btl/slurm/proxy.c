@@ -184,7 +184,8 @@ static bool is_final(int status)
 static __attribute__((noreturn)) void follow_moved_job(int signals, const char *id)
 {
 	time_t last_news = now_seconds(), last_answer = last_news;
-	bool has_arrived = false, has_holders = false;
+	/* A job that is only rebuilt below its guard has kept its allocation, and so its holders. */
+	bool has_arrived = false, has_holders = strcmp(getenv(ARRIVAL) ?: "", "start") == 0;
 	int status = -1;
 
 	output_remember();
@@ -291,8 +292,10 @@ void proxy_run(char **argv)
 	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) {
 		await_requeue(signals);
 		block_all_but_sigterm(NULL);
-		if ((id = ticket_stored_job()) != NULL)
+		if ((id = ticket_stored_job()) != NULL) {
+			witness_end();
 			await_job(argv, id, "start");
+		}
 	}
 	end_like(status);
 }

@@ -139,7 +139,9 @@ const char *ticket_awaited_job(void)
 	}
 	if (getenv("SLURM_RESTART_COUNT") != NULL)
 		return await_decision("slurm-start");
-	if (ask_node("slurm-start", FIRST_START_TIMEOUT_MILLIS) != ANSWER && strcmp(getenv("FULCRUM_NETWORK") ?: "", "on") == 0)
+	/* For a protected job, the node may have to ask the controller where the script is. */
+	if (ask_node("slurm-start", is_set("FULCRUM_PROTECT") ? CHECK_TIMEOUT_MILLIS : FIRST_START_TIMEOUT_MILLIS) != ANSWER &&
+	    strcmp(getenv("FULCRUM_NETWORK") ?: "", "on") == 0)
 		fputs("fulcrum: the job runs without a job network, because the node has not answered\n", stderr);
 	return NULL;
 }

@@ -87,6 +87,12 @@ bool witness_has_signal(int number)
 	return ask(channel, number, false);
 }
 
+void witness_end(void)
+{
+	if (status_channel != channel && witness > 0 && kill(witness, SIGKILL) == 0)
+		waitpid(witness, NULL, 0);
+}
+
 int witness_status(bool reaps)
 {
 	int status = ask(status_channel, reaps ? REAP : READ_STATUS, W_EXITCODE(0, SIGKILL));

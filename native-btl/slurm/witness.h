@@ -28,4 +28,7 @@ bool witness_has_signal(int number);
 /* Returns the status of the script, which must have ended. With reaps, the script and the witness disappear. */
 int witness_status(bool reaps);
 
+/* Ends the proxy's own witness, if the script had a second one. Otherwise, it would stay a zombie after execve(2). */
+void witness_end(void);
+
 #endif

@@ -2,11 +2,14 @@ package org.fulcrum.runtime.job;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 
@@ -74,6 +77,17 @@ public interface BatchSystem {
     default boolean hasWrittenLast(UserAgent agent, String path, long end) {
         return false;
     }
+
+    /**
+     * A process of a frozen part.
+     *
+     * @param mainThread the registers of its first thread
+     * @param hasConnection whether the process has a TCP connection
+     */
+    record FrozenProcess(int pid, Registers mainThread, BooleanSupplier hasConnection) {}
+
+    /** Adds a blocker if the batch system's programs in a frozen part could not restart from this moment. */
+    default void checkRestart(List<FrozenProcess> processes, PartLink link, JobFindings findings) {}
 
     /** Returns whether the tasks of a part descend from orphans that lack the job's variables. */
     default boolean hasUnmarkedOrphans() {

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 
 /**
@@ -34,6 +35,10 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
     /** The scratch directory in which the daemons have their files, so that these move with the part. */
     public static final String SCRATCH = "/tmp";
 
+    static final int CONTROLLER_PORT = 7823;
+    static final int NODE_PORT = 7824;
+
+    private static final String DIRECTORY = "FULCRUM_SLURM_DIRECTORY";
     private static final List<String> PROGRAMS = List.of("slurmctld", "slurmd", "salloc", "scontrol", "sinfo");
     private static final List<String> REPLACED = List.of("srun", "sbcast", "sattach", "scancel");
     private static final String CLIENT = "slurm-client.sh";
@@ -87,6 +92,22 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
         return new BatchSystem.Tools(files, CLIENT, replaced);
     }
 
+    /** Returns whether a process is Slurm's srun, and not a script of that name. */
+    static boolean isSrun(int pid) {
+        return ProcFs.status(pid, "Name").equals(Optional.of("srun"))
+                && ProcFs.executable(pid).orElse("").matches(".*/srun[^/]*");
+    }
+
+    /**
+     * Returns whether a process is an srun that slurm-client.sh has not directed to an inner Slurm. guard/calls.c has the
+     * same rule. A process that is just starting or ending has no variables, and does not count.
+     */
+    public static boolean isSrunOfSite(int pid) {
+        Map<String, String> variables = isSrun(pid) ? ProcFs.environment(pid) : Map.of();
+        return !variables.isEmpty()
+                && !(variables.getOrDefault(DIRECTORY, "?") + "/slurm.conf").equals(variables.get("SLURM_CONF"));
+    }
+
     /** Reads a value of {@code SLURM_JOB_CPUS_PER_NODE}, such as {@code 4(x2),1}. */
     public static List<Integer> processorsPerNode(String text) {
         return SHARE.matcher(text)
@@ -113,7 +134,7 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
     /** Returns the variables for a job's script. */
     public List<String> variables(Job job, SlurmJob.Demands demands) {
         return List.of(
-                "FULCRUM_SLURM_DIRECTORY=" + directoryOf(job, SCRATCH),
+                DIRECTORY + "=" + directoryOf(job, SCRATCH),
                 "FULCRUM_SLURM_PATH=" + path,
                 "FULCRUM_SLURM_NODES="
                         + job.parts().stream()
@@ -169,8 +190,8 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
         Part first = job.parts().getFirst();
         String own = """
     SlurmctldHost=%1$s(%2$s)
-    SlurmctldPort=7823
-    SlurmdPort=7824
+    SlurmctldPort=%7$d
+    SlurmdPort=%8$d
     SlurmUser=%3$s
     SlurmdUser=%3$s
     StateSaveLocation=%4$s/state
@@ -194,7 +215,9 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
                         job.user(),
                         directoryOf(job, SCRATCH),
                         job.slurmId(),
-                        partition);
+                        partition,
+                        CONTROLLER_PORT,
+                        NODE_PORT);
         return Stream.of(
                         INHERITED.stream()
                                 .filter(key -> key.endsWith("log")

@@ -124,6 +124,11 @@ public class ScriptedJobMoves implements JobMoves {
     }
 
     @Override
+    public Optional<String> abandonedScratch(Job job, String directory) {
+        return Optional.empty();
+    }
+
+    @Override
     public void removeTree(Job job, String path) {}
 
     @Override

@@ -9,8 +9,8 @@ import org.fulcrum.runtime.api.Reason;
 public enum ObstacleKind {
     NO_JOB_NETWORK("job-slurm", "multi-node job without a job network", Remedies.NETWORK),
     RUNNING_SRUN("job-slurm", "running srun without a job network", Remedies.NETWORK),
-    SCRIPT_WITH_SRUN("job-slurm", "script with srun", "start the programs of a single-node job without srun"),
-    MULTI_NODE("job-slurm", "multi-node job", "use the program's own checkpoints"),
+    SCRIPT_WITH_SRUN("job-slurm", "script with srun", Remedies.NETWORK),
+    MULTI_NODE("job-slurm", "multi-node job", Remedies.NETWORK),
     INTERACTIVE("job-slurm", "interactive job", "submit long work with sbatch"),
     GENERIC_RESOURCES("job-slurm", "GPUs or other generic resources", Remedies.WAIT),
     HETEROGENEOUS("job-slurm", "heterogeneous job", Remedies.WAIT),

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.capture.CaptureSequence;
 import org.fulcrum.runtime.capture.StoppedProcess;
 import org.fulcrum.runtime.job.container.RunningStarter;
@@ -87,6 +88,11 @@ public final class FrozenMember implements ImageWriter.Member {
 
     public ProcessId id() {
         return id;
+    }
+
+    /** Returns the registers with which the first thread has stopped; empty for a deputy. */
+    public Optional<Registers> mainThread() {
+        return frozen.mainThread();
     }
 
     /** Returns the siginfos of the signals that {@link #capture} has found. */

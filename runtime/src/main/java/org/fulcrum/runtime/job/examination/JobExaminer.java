@@ -5,9 +5,11 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
@@ -194,6 +196,13 @@ public final class JobExaminer implements AutoCloseable {
             inventory.close();
             throw e;
         }
+    }
+
+    /** Adds the findings about a frozen job that follow from the registers of its main threads, by their pids. */
+    public void checkThreads(Examination frozen, Map<Integer, Registers> mainThreads) {
+        node.link()
+                .filter(_ -> target.staysOnNode())
+                .ifPresent(link -> RollbackChecks.checkBatchSystem(frozen.inventory(), link, batchSystem, mainThreads));
     }
 
     private void addContainer(Containers.Found found, JobInventory inventory, List<ContainerFiles> containers)

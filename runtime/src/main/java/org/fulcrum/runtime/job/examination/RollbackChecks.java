@@ -1,8 +1,17 @@
 package org.fulcrum.runtime.job.examination;
 
+import static org.fulcrum.runtime.abi.StatLayout.S_IFSOCK;
+
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import org.fulcrum.runtime.abi.Registers;
+import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.PartLink;
+import org.fulcrum.runtime.job.socket.SocketKind;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.network.TcpRepair;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /**
@@ -28,6 +37,26 @@ final class RollbackChecks {
                                 "it walks through files, and would notice their rollback; a checkpoint is possible when it has finished");
             }
         }
+    }
+
+    /** Lets the batch system check its programs in a frozen part. */
+    static void checkBatchSystem(
+            JobInventory inventory, PartLink link, BatchSystem batchSystem, Map<Integer, Registers> mainThreads) {
+        batchSystem.checkRestart(
+                mainThreads.entrySet().stream()
+                        .filter(thread -> inventory.filesByPid().containsKey(thread.getKey()))
+                        .map(thread -> new BatchSystem.FrozenProcess(
+                                thread.getKey(), thread.getValue(), () -> hasConnection(inventory, thread.getKey())))
+                        .toList(),
+                link,
+                inventory.findings());
+    }
+
+    private static boolean hasConnection(JobInventory inventory, int pid) {
+        return inventory.filesOf(pid).descriptors().stream()
+                .map(entry -> inventory.descriptorOf(entry.openFile()))
+                .filter(fd -> FileStatus.of(fd).type() == S_IFSOCK && SocketKind.isTcp(fd))
+                .anyMatch(fd -> TcpRepair.leadsTo(fd, (_, _) -> true));
     }
 
     static boolean comparesFiles(String program, List<String> arguments) {

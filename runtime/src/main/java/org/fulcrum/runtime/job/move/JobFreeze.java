@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ResidencyMachine;
@@ -173,6 +174,13 @@ final class JobFreeze implements AutoCloseable {
     /** Returns the frozen processes, parents first. */
     List<FrozenMember> members() {
         return List.copyOf(frozen.values());
+    }
+
+    /** Returns the registers with which the first threads have stopped, by their pids. */
+    Map<Integer, Registers> mainThreads() {
+        Map<Integer, Registers> threads = new LinkedHashMap<>();
+        frozen.forEach((pid, member) -> member.mainThread().ifPresent(registers -> threads.put(pid, registers)));
+        return threads;
     }
 
     /** Hands the processes over to their {@code FrozenCopy}. */

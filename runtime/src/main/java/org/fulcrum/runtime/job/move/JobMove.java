@@ -156,7 +156,7 @@ public final class JobMove {
                 throw new MoveFailed("ended", "the job has ended", true);
             }
             context.reached(JobFaultPoint.JOB_FROZEN);
-            Examination found = preflight.examineFrozen(members);
+            Examination found = preflight.examineFrozen(members, freeze.mainThreads());
             try {
                 frozenReasons = found.reasons();
                 List<Reason> blockers = destination.shareBlockers(blockers(frozenReasons));

@@ -130,6 +130,12 @@ public interface JobMoves extends JobTransport {
      */
     Map<String, String> scratchDirectories(Job job);
 
+    /**
+     * Returns where a job that no longer runs here has had a scratch directory. Empty if the job has only left to get
+     * its guard, and will use that directory again.
+     */
+    Optional<String> abandonedScratch(Job job, String directory);
+
     /** Removes a directory with the rights of a job that has moved to this node. */
     void removeTree(Job job, String path);
 

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import org.fulcrum.runtime.abi.CpuFeatures;
+import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
@@ -289,9 +291,15 @@ public final class JobPreflight implements AutoCloseable {
     }
 
     /** The caller must pass the result to {@link #release}. */
-    Examination examineFrozen(Set<Integer> members) throws IOException {
+    Examination examineFrozen(Set<Integer> members, Map<Integer, Registers> mainThreads) throws IOException {
         Examination found = thread.call(LIMITS, () -> examiner.examine(members, false, true), Examination::close);
         quietMoment.follow(found.inventory());
+        try {
+            examiner.checkThreads(found, mainThreads);
+        } catch (RuntimeException e) {
+            release(found);
+            throw e;
+        }
         return found;
     }
 

@@ -62,6 +62,15 @@ public final class MoveRecords {
                 .findFirst();
     }
 
+    /** Returns whether a job has left its first processes in order to be rebuilt below a guard. */
+    public boolean isRebuiltInPlace(Job job) {
+        return all().stream()
+                .anyMatch(r -> r.state() == JobHandover.LEFT
+                        && r.isInPlace()
+                        && r.job().id().equals(job.id())
+                        && r.job().epoch() == job.epoch());
+    }
+
     /** Returns the facts about the copy that a resume replaces in place; empty for any other arrival. */
     Optional<MoveRecord.Copy> originalOf(MoveRecord arrival) {
         return get(arrival.image())

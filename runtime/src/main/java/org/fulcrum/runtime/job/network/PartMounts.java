@@ -10,6 +10,7 @@ import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,6 +43,14 @@ public record PartMounts(Path directory, Path shell) {
     private static final String RESOLVERS = "/etc/resolv.conf";
 
     private static final int PART_BYTES = 32 << 10;
+
+    /** Returns whether this node has RDMA adapters that a part would not see. A driver alone creates no entry. */
+    public static boolean hidesAdapters() {
+        return HIDDEN.stream()
+                .filter(path -> path.startsWith("/sys/"))
+                .flatMap(path -> Stream.ofNullable(new File(path).listFiles(File::isDirectory)))
+                .anyMatch(adapters -> adapters.length > 0);
+    }
 
     /** Returns the variables with which programs find the parts. */
     public List<String> variables(Job job) {

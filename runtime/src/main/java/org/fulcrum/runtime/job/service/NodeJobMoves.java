@@ -404,6 +404,16 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
     }
 
     @Override
+    public Optional<String> abandonedScratch(Job job, String directory) {
+        if (job.keeperPid() == 0) {
+            return Optional.of(directory).filter(_ -> !records.isRebuiltInPlace(job));
+        }
+        return records.arrivalOf(job).filter(MoveRecord::isInPlace).isPresent()
+                ? Optional.of(directory)
+                : Optional.ofNullable(scratchDirectories(job).get(directory));
+    }
+
+    @Override
     public void removeTree(Job job, String path) {
         JobUser user = records.arrivalOf(job).map(MoveRecord::user).orElse(new JobUser(job.uid(), NO_GROUP, List.of()));
         try (UserAgent agent = context().agentOf(user, 0)) {

@@ -161,7 +161,7 @@ public final class NodeSurvey {
                 inspection.job(),
                 proxy,
                 inspection.members());
-        return readiness(slurmJob, step, false, forecast.check(settings.canStore()), examinerOf(inspection));
+        return readiness(slurmJob, step, false, forecast.check(settings.canStore(), settings.slurm()), examinerOf(inspection));
     }
 
     private JobReadiness unmanagedJob(SlurmJob slurmJob, BatchStep step) throws IOException {
@@ -169,7 +169,7 @@ public final class NodeSurvey {
         SlurmSettings site = hasProxy ? slurm.settings() : slurm.settings().afterEnable(settings.node());
         RequeueForecast forecast = new RequeueForecast(
                 settings.node(), SystemWork.INSTANCE, slurm, site, slurmJob, step.job(), step.task(), step::members);
-        RequeueForecast.Result checks = forecast.check(settings.canStore());
+        RequeueForecast.Result checks = forecast.check(settings.canStore(), settings.slurm());
         Optional<String> noProxy = step.proxyObstacle(site.batchScript(settings.node(), slurmJob.id()));
         boolean usesSteps = slurmJob.demands().nodeCount() > 1 || step.groups().runningSteps() > 0;
         if (noProxy.isPresent()) {
@@ -180,8 +180,7 @@ public final class NodeSurvey {
                     "it has moved, is protected, or has a job network, so only its daemon can examine it");
             checks = new RequeueForecast.Result(unknown, unknown, unknown, false);
         } else if (!hasProxy && usesSteps && slurmJob.isBatch() && forecast.wantsNetwork(settings.slurm())) {
-            Prospect unknown =
-                    Prospect.unknown("it would get a job network, and can be examined only with that network");
+            Prospect unknown = RequeueForecast.NEEDS_NETWORK;
             checks = new RequeueForecast.Result(unknown, unknown, checks.protect(), false);
         }
         boolean isHypothetical = hasDaemon || !hasProxy && !step.holdsPart();

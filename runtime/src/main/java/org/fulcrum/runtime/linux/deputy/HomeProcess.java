@@ -13,6 +13,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
+import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.linux.deputy.DeputyParking.Deputy;
 import org.fulcrum.runtime.linux.memory.Adoption;
@@ -218,6 +219,15 @@ public final class HomeProcess implements AutoCloseable {
         hold = held;
         process.enterWaitingLoop(); // until here, the death of this runtime cuts transfers short, as SIGSTOP does
         return held;
+    }
+
+    /** Returns the registers with which the first thread has stopped, if the process is held in its waiting loop. */
+    public Optional<Registers> mainThread() {
+        return tracer.call(() -> Optional.ofNullable(hold).stream()
+                .flatMap(held -> held.threads().stream())
+                .filter(thread -> thread.tid() == process.leader())
+                .map(thread -> thread.registers().copy())
+                .findFirst());
     }
 
     /**

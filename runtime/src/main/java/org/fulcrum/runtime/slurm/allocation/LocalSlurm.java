@@ -36,8 +36,11 @@ public interface LocalSlurm {
     /** Returns whether the cgroup of a job is frozen. */
     boolean isFrozen(Job job);
 
-    /** Returns whether one of some processes is {@code srun}. */
-    boolean hasSrun(Set<Integer> pids);
+    /** Returns whether one of some processes is an {@code srun} that uses the site's Slurm. */
+    boolean hasSrunOfSite(Set<Integer> pids);
+
+    /** Returns whether this node has RDMA adapters, which a job network would hide. */
+    boolean hasRdma();
 
     /** Returns the memory of a job that belongs to no file. */
     long memoryBytes(Job job);

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.network.PartMounts;
 import org.fulcrum.runtime.linux.agent.ProcessId;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.InterimGroup;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -78,8 +79,13 @@ public record MachineSlurm(String self, SlurmWatch watch, StatusLinks statusLink
     }
 
     @Override
-    public boolean hasSrun(Set<Integer> pids) {
-        return pids.stream().anyMatch(pid -> ProcFs.status(pid, "Name").equals(Optional.of("srun")));
+    public boolean hasSrunOfSite(Set<Integer> pids) {
+        return pids.stream().anyMatch(InnerSlurm::isSrunOfSite);
+    }
+
+    @Override
+    public boolean hasRdma() {
+        return PartMounts.hidesAdapters();
     }
 
     @Override

@@ -6,14 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
 import org.fulcrum.runtime.log.Failures;
-import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.remotestart.CallerRights;
 import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -28,8 +26,6 @@ public final class NetworkStarts {
     /** The beginning of each warning about a job that must start without its network. */
     private static final String WITHOUT = "the job runs without a job network: ";
 
-    private static final String VARIABLE = "FULCRUM_NETWORK";
-
     private final SlurmContext context;
     private final Map<ProcessId, Job> planned = new ConcurrentHashMap<>();
 
@@ -40,35 +36,19 @@ public final class NetworkStarts {
         this.context = context;
     }
 
-    /** Returns whether a job asks for a job network, or gets one from its partition. */
-    static boolean isWanted(SlurmAllocation proxy, SlurmRules rules, Supplier<String> script) {
-        String choice = proxy.variable(VARIABLE);
-        return choice.equals("on")
-                || !choice.equals("off")
-                        && rules.movablePartitions().contains(proxy.variable("SLURM_JOB_PARTITION"))
-                        && !prefersProtection(proxy, script);
-    }
-
-    /** A job network would prevent the protection, and a job with one node and no srun migrates without one. */
-    private static boolean prefersProtection(SlurmAllocation proxy, Supplier<String> script) {
-        return !proxy.variable(SlurmProtection.VARIABLE).isEmpty()
-                && proxy.variable("SLURM_JOB_NUM_NODES").equals("1")
-                && isKnownToLackSrun(script.get());
-    }
-
-    /** A job whose script cannot be read gets its network, and then a warning about its protection. */
-    private static boolean isKnownToLackSrun(String script) {
-        return !script.isEmpty() && !HandoverWarnings.containsSrun(script);
-    }
-
-    /** Returns a warning if the variable of a job has an unknown value. */
-    static Optional<String> warning(SlurmAllocation proxy) {
-        return Optional.of(VARIABLE + " is ignored, because it must be on or off")
-                .filter(_ -> !proxy.variable(VARIABLE).matches("|on|off"));
+    /** Returns whether the job of a proxy gets a job network. */
+    NetworkChoice choiceFor(SlurmAllocation proxy) {
+        return NetworkChoice.of(
+                proxy::variable,
+                context.slurmPorts().rules().get().movablePartitions(),
+                () -> !proxy.variable(SlurmProtection.VARIABLE).isEmpty()
+                        && (!proxy.variable("SLURM_JOB_NUM_NODES").equals("1")
+                                || HandoverWarnings.containsSrun(scriptOf(proxy))),
+                context.local().hasRdma());
     }
 
     /** Returns the batch script of a proxy; empty if Slurm does not say where it is. */
-    String scriptOf(SlurmAllocation proxy) {
+    private String scriptOf(SlurmAllocation proxy) {
         try {
             return context.script(context.cluster().settings().get(SlurmProtection.SETTINGS_AGE), proxy.slurmId());
         } catch (IOException noAnswer) {

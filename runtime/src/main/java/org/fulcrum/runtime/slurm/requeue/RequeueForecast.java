@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.readiness.Prospect;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.network.PartMounts;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.slurm.BatchProxy;
@@ -19,6 +20,7 @@ import org.fulcrum.runtime.slurm.Recent;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.work.NodeClock;
 
@@ -37,6 +39,10 @@ public record RequeueForecast(
         Job job,
         Optional<BatchProxy> task,
         Supplier<Set<Integer>> members) {
+    /** The answer for a job that runs without the job network that it would get. */
+    public static final Prospect NEEDS_NETWORK =
+            Prospect.unknown("it would get a job network, and can be examined only with that network");
+
     /**
      * The abilities of a job, as far as Slurm decides them.
      *
@@ -50,14 +56,14 @@ public record RequeueForecast(
     }
 
     /** Makes the checks. {@code canStore} is true if the node has a checkpoint directory. */
-    public Result check(boolean canStore) {
+    public Result check(boolean canStore, SlurmRules rules) {
         Facts facts = new Facts();
         Optional<Reason> tracking =
                 settings.trackingObstacle().map(problem -> Obstacle.SLURM.blocker(problem.describe()));
         if (tracking.isPresent()) {
             return new Result(blockedBy(tracking), blockedBy(tracking), blockedBy(tracking), false);
         }
-        Prospect protect = blockedBy(protectionObstacle(facts));
+        Prospect protect = protection(facts, rules);
         if (task.isEmpty()
                 && RequeueCheck.obstacle(slurmJob, job.parts().size(), clock.epochMillis())
                         .isEmpty()) {
@@ -86,26 +92,35 @@ public record RequeueForecast(
         }
     }
 
-    private Optional<Reason> protectionObstacle(Facts facts) {
+    /** A request for protection could give the job a job network, and so other processes. */
+    private Prospect protection(Facts facts, SlurmRules rules) {
         Optional<SlurmAllocation> allocation = facts.allocationOf(job);
-        return SlurmProtection.obstacle(
-                        slurmJob,
-                        job.isPart(),
-                        allocation
-                                .map(found -> RequeueCheck.keepsOutput(found, settings))
-                                .orElse(true),
-                        facts.script(settings, job.slurmId()),
-                        clock.epochMillis())
+        boolean keepsOutput = allocation
+                .map(found -> RequeueCheck.keepsOutput(found, settings))
+                .orElse(true);
+        String script = facts.script(settings, job.slurmId());
+        boolean usesSteps = slurmJob.demands().nodeCount() > 1 || HandoverWarnings.containsSrun(script);
+        Optional<Reason> obstacle = SlurmProtection.obstacle(
+                        slurmJob, job.parts().size(), keepsOutput, script, clock.epochMillis())
                 .or(() -> allocation
                         .filter(found -> found.hasRunningStep(job))
                         .map(_ -> ObstacleKind.SCRIPT_WITH_SRUN.blocker("it runs " + SlurmProtection.SRUN)));
+        boolean needsOnlyNetwork = !job.isPart()
+                && obstacle.flatMap(ObstacleKind::of)
+                        .filter(kind -> kind == ObstacleKind.MULTI_NODE || kind == ObstacleKind.SCRIPT_WITH_SRUN)
+                        .isPresent();
+        return needsOnlyNetwork && getsNetwork(rules, usesSteps) ? NEEDS_NETWORK : blockedBy(obstacle);
     }
 
     /** Returns whether the job would get a job network from its variable or from its partition. */
     public boolean wantsNetwork(SlurmRules rules) {
-        return task.map(SlurmAllocation::of)
-                .filter(found -> NetworkStarts.isWanted(found, rules, () -> settings.batchScript(self, job.slurmId())))
-                .isPresent();
+        return getsNetwork(rules, false);
+    }
+
+    private boolean getsNetwork(SlurmRules rules, boolean protectsSteps) {
+        return task.map(found -> NetworkChoice.of(
+                        found::variable, rules.movablePartitions(), () -> protectsSteps, PartMounts.hidesAdapters()))
+                .equals(Optional.of(NetworkChoice.WANTED));
     }
 
     private static Prospect blockedBy(Optional<Reason> obstacle) {

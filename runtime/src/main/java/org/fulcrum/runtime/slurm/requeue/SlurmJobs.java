@@ -290,16 +290,14 @@ public final class SlurmJobs {
 
     private Start firstStart(int pid, SlurmAllocation proxy, Supplier<Job> planned) {
         context.local().recordSteps(pid);
-        Optional<SlurmAllocation> asking = Optional.of(proxy)
-                .filter(_ -> NetworkStarts.isWanted(
-                        proxy, context.slurmPorts().rules().get(), () -> networks.scriptOf(proxy)));
+        NetworkChoice network = networks.choiceFor(proxy);
         return new Start(
                 Optional.empty(),
                 false,
-                asking.map(_ -> networks.plan(pid, planned.get())),
+                network == NetworkChoice.WANTED ? Optional.of(networks.plan(pid, planned.get())) : Optional.empty(),
                 Stream.of(
+                                network.warning(proxy::variable).stream(),
                                 SlurmProtection.warnings(proxy).stream(),
-                                NetworkStarts.warning(proxy).stream(),
                                 context.totalTimeOf(proxy).warning().stream())
                         .flatMap(lines -> lines)
                         .reduce((first, second) -> first + "; " + second));

@@ -20,11 +20,14 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobFindings;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.PartLink;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.network.TcpTable;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.ProcessorMasks;
 import org.fulcrum.runtime.linux.proc.Scheduling;
@@ -33,6 +36,7 @@ import org.fulcrum.runtime.linux.sys.JobUnits;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.InnerSlurm;
+import org.fulcrum.runtime.slurm.InnerSlurmChecks;
 import org.fulcrum.runtime.slurm.JobGroups;
 import org.fulcrum.runtime.slurm.allocation.SlurmOutput;
 
@@ -207,6 +211,11 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
         }
         proxy.admit(firstPid);
         proxy.shareProcessors(firstPid);
+    }
+
+    @Override
+    public void checkRestart(List<FrozenProcess> processes, PartLink link, JobFindings findings) {
+        InnerSlurmChecks.check(processes, TcpTable.of(link.namespace()), findings);
     }
 
     /** The inner slurmstepd overwrites its environment with its title. */

@@ -28,7 +28,9 @@ public final class SlurmProtection {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlurmProtection.class);
     static final Duration SETTINGS_AGE = Duration.ofSeconds(10);
-    static final String SRUN = "srun, whose tasks run outside the job";
+    private static final String ADVICE = "; submit it with FULCRUM_NETWORK=on";
+
+    static final String SRUN = "srun, whose tasks run outside the job" + ADVICE;
 
     private final SlurmContext context;
     private final ProtectedEnds ends;
@@ -87,10 +89,13 @@ public final class SlurmProtection {
         SlurmSettings settings = context.cluster().settings().get(SETTINGS_AGE);
         Optional<Reason> obstacle = obstacle(
                 slurmJob,
-                job.isPart(),
+                job.parts().size(),
                 RequeueCheck.keepsOutput(proxy, settings),
                 context.local().script(settings, job.slurmId()),
                 context.clock().epochMillis());
+        if (job.hasPeers()) {
+            throw new IOException("it has several nodes");
+        }
         if (obstacle.isPresent()) {
             throw new IOException(obstacle.get().text());
         }
@@ -108,15 +113,8 @@ public final class SlurmProtection {
         return new Protection(wanted.intervalMillis(), exceptions);
     }
 
-    /** Returns why a requeue could not continue a job from a checkpoint. */
-    static Optional<Reason> obstacle(
-            SlurmJob job, boolean hasNetwork, boolean keepsOutput, String script, long nowMillis) {
-        if (job.demands().nodeCount() > 1) {
-            return Optional.of(ObstacleKind.MULTI_NODE.blocker("it has several nodes"));
-        }
-        if (hasNetwork) {
-            return Optional.of(Obstacle.SLURM.blocker("it has a job network; submit it with FULCRUM_NETWORK=off"));
-        }
+    /** Returns why a requeue could not continue a job from a checkpoint. {@code parts} is 0 without a job network. */
+    static Optional<Reason> obstacle(SlurmJob job, int parts, boolean keepsOutput, String script, long nowMillis) {
         if (!job.isRequeueable()) {
             return Optional.of(ObstacleKind.NO_REQUEUE.blocker("Slurm may not requeue it; submit it with --requeue"));
         }
@@ -124,10 +122,17 @@ public final class SlurmProtection {
             return Optional.of(
                     Obstacle.SLURM.blocker("a requeue would truncate its output; submit it with --open-mode=append"));
         }
-        if (HandoverWarnings.containsSrun(script)) {
-            return Optional.of(ObstacleKind.SCRIPT_WITH_SRUN.blocker("its script contains " + SRUN));
+        return RequeueCheck.obstacle(job, job.demands().nodeCount(), nowMillis)
+                .map(cause -> cause.withText("it " + cause.text()))
+                .or(() -> parts == 0 ? obstacleWithoutNetwork(job, script) : Optional.empty());
+    }
+
+    private static Optional<Reason> obstacleWithoutNetwork(SlurmJob job, String script) {
+        if (job.demands().nodeCount() > 1) {
+            return Optional.of(ObstacleKind.MULTI_NODE.blocker("it has several nodes, but no job network" + ADVICE));
         }
-        return RequeueCheck.obstacle(job, 0, nowMillis).map(cause -> cause.withText("it " + cause.text()));
+        return Optional.of(ObstacleKind.SCRIPT_WITH_SRUN.blocker("its script contains " + SRUN))
+                .filter(_ -> HandoverWarnings.containsSrun(script));
     }
 
     /** Takes {@link #begin} back, because the job stays unprotected. */
@@ -164,6 +169,6 @@ public final class SlurmProtection {
                     + e.getMessage());
         }
         return Optional.of("it runs " + SRUN)
-                .filter(_ -> context.local().hasSrun(context.jobs().members(job)));
+                .filter(_ -> context.local().hasSrunOfSite(context.jobs().members(job)));
     }
 }

@@ -91,12 +91,9 @@ final class Tenants {
     }
 
     private void removeInnerSlurm(Job part) {
-        String scratch = part.keeperPid() == 0
-                ? InnerSlurm.SCRATCH
-                : context.moves().scratchDirectories(part).get(InnerSlurm.SCRATCH);
-        if (scratch != null) {
-            context.moves().removeTree(part, InnerSlurm.directoryOf(part, scratch));
-        }
+        context.moves()
+                .abandonedScratch(part, InnerSlurm.SCRATCH)
+                .ifPresent(scratch -> context.moves().removeTree(part, InnerSlurm.directoryOf(part, scratch)));
     }
 
     /** Removes the ticket of a job that Slurm has requeued, and whose processes have ended here. */

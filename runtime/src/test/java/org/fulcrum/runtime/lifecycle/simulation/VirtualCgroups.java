@@ -85,7 +85,12 @@ record VirtualCgroups(VirtualMachine machine, Set<String> openFor) implements Lo
     }
 
     @Override
-    public boolean hasSrun(Set<Integer> pids) {
+    public boolean hasSrunOfSite(Set<Integer> pids) {
+        return false;
+    }
+
+    @Override
+    public boolean hasRdma() {
         return false;
     }
 

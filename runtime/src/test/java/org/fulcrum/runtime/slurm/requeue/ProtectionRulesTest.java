@@ -113,10 +113,30 @@ class ProtectionRulesTest {
     void userLearnsWhyAJobIsUnprotected(String nodes, String requeue, String resources, String script, String cause) {
         SlurmJob job = SlurmJob.of(Map.of(
                 "State", "RUNNING", "BatchFlag", "1", "NumNodes", nodes, "Requeue", requeue, "tres-alloc", resources));
-        String obstacle = SlurmProtection.obstacle(job, false, true, script, 0)
+        String obstacle = SlurmProtection.obstacle(job, 0, true, script, 0)
                 .map(Reason::text)
                 .orElse("none");
         assertTrue(obstacle.contains(cause), obstacle);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', all, false, false, UNWANTED",
+        "'', all, true, false, WANTED",
+        "'', all, true, true, LEFT_TO_USER",
+        "'', all, false, true, UNWANTED",
+        "yes, all, true, true, LEFT_TO_USER",
+        "on, all, true, true, WANTED",
+        "off, movable, true, false, UNWANTED",
+        "'', movable, true, true, WANTED"
+    })
+    void protectionAsksForANetworkUnlessTheJobWouldLoseRdma(
+            String variable, String partition, boolean protectsSteps, boolean hasRdma, NetworkChoice expected) {
+        Map<String, String> variables = Map.of("FULCRUM_NETWORK", variable, "SLURM_JOB_PARTITION", partition);
+        assertEquals(
+                expected,
+                NetworkChoice.of(
+                        name -> variables.getOrDefault(name, ""), List.of("movable"), () -> protectsSteps, hasRdma));
     }
 
     @ParameterizedTest

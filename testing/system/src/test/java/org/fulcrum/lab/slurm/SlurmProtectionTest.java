@@ -285,10 +285,9 @@ class SlurmProtectionTest extends SlurmSite {
     @CsvSource(
             delimiter = '|',
             value = {
-                "1h | -N 2 -w n1,n2 | it has several nodes",
+                "1h,FULCRUM_NETWORK=off | -N 2 -w n1,n2 | it has several nodes, but no job network",
                 "1h | --no-requeue | submit it with --requeue",
                 "1h | --open-mode truncate | would truncate its output",
-                "1h,FULCRUM_NETWORK=on | | it has a job network",
                 "10 | | take a time from 1s to 30d",
                 "1/h | | must be a time such as 10m",
                 "1h,FULCRUM_PROTECT_EXCEPT=log:/no/log | | has /no/log, whose directory"
@@ -314,15 +313,15 @@ class SlurmProtectionTest extends SlurmSite {
     }
 
     @Test
-    void movablePartitionGivesANetworkOnlyToAJobThatCannotBeProtected() throws IOException {
-        try (Closeable _ = configureNode("n1", "slurm.movable=all")) {
-            try (BatchJob job = start("")) {
-                awaitText("its last checkpoint is", "fulcrum jobs " + job.name());
-                assertRanOnce(job);
-            }
-            try (BatchJob job = new BatchJob(lab, PROTECT, "srun touch ready; until [ -e go ]; do sleep 0.05; done")) {
-                assertContains("it has a job network", job.text("err"));
-            }
+    void jobWithoutSrunGetsANetworkOnlyFromItsPartition() throws IOException {
+        String script = "echo ${FULCRUM_NODES:-none}; " + PAUSE;
+        try (BatchJob job = new BatchJob(lab, PROTECT, script)) {
+            assertEquals("none", job.text("out"));
+        }
+        try (Closeable _ = configureNode("n1", "slurm.movable=all");
+                BatchJob job = new BatchJob(lab, PROTECT, script)) {
+            assertEquals("n1", job.text("out"));
+            awaitText("its last checkpoint is", "fulcrum jobs " + job.name());
         }
     }
 }

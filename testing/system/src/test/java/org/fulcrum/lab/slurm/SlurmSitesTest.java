@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.fulcrum.testing.MostlyWaits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves and stores jobs under the settings of real sites. */
@@ -105,6 +106,25 @@ class SlurmSitesTest extends SlurmSite {
             job.resume();
             job.awaitFields("COMPLETED", "State");
             assertEquals("0\n1", job.text("out"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-N1, 0"})
+    void protectedStepsWithAPrivateTmpRestartWithTheirFiles(String nodes, String ranks) throws IOException {
+        String script = "srun sh -c 'echo $SLURM_PROCID >/tmp/rank'; " + PAUSE + "srun cat /tmp/rank | sort | xargs";
+        try (Closeable _ = usePrivateTmp();
+                BatchJob job = new BatchJob(lab, "--export=ALL,FULCRUM_PROTECT=1h " + nodes, script)) {
+            assertEquals("1", BatchJob.shell(lab, "n1", "ls /tmp/private.*/rank | wc -l"));
+            awaitText("has a new checkpoint", "fulcrum checkpoint " + job.name());
+            BatchJob.shell(lab, "n1", "rm /tmp/private.*/rank");
+            run("scontrol requeue " + job.id());
+            awaitText("from its last checkpoint", "cat " + job.file("err"));
+            job.resume();
+            job.awaitFields("COMPLETED", "State");
+            assertEquals(List.of(job.id(), ranks), List.of(job.text("starts"), job.text("out")));
+        } finally {
+            run("rm -rf " + lab.stateDirectory() + "/checkpoints/*/rolled-back-*");
         }
     }
 

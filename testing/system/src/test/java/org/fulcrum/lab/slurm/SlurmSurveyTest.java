@@ -54,8 +54,8 @@ class SlurmSurveyTest extends SlurmSite {
 
     /** The blocked jobs come first, so that the multi-node job has left n2 before the migrations. */
     private static final List<Sample> SAMPLES = List.of(
-            new Sample("two nodes", "no no no", "no job network", "-N 2", WAIT),
-            Sample.blocked("running srun", "has a running srun", "srun sh -c '" + WAIT + "'"),
+            new Sample("two nodes", "no no unknown", "no job network", "-N 2", WAIT),
+            new Sample("running srun", "no no unknown", "has a running srun", "", "srun sh -c '" + WAIT + "'"),
             new Sample(
                     "connection",
                     "no no yes",
@@ -89,7 +89,8 @@ class SlurmSurveyTest extends SlurmSite {
             Sample.blocked("opted out", "", "#FULCRUM off\n" + WAIT),
             Sample.blocked("suspended", "is suspended", WAIT),
             new Sample("no requeue", "yes yes no", "", "--no-requeue", WAIT),
-            new Sample("between steps", "yes yes no", "", "", "srun true; " + WAIT),
+            new Sample("between steps", "yes yes unknown", "", "", "srun true; " + WAIT),
+            new Sample("network refused", "yes yes no", "", "--export ALL,FULCRUM_NETWORK=off", "srun true; " + WAIT),
             new Sample("array task", "yes yes yes", "", "--array 3", WAIT),
             Sample.movable("plain", WAIT),
             Sample.movable("UDP", "exec 5<>/dev/udp/127.0.0.1/7911; " + WAIT),
@@ -242,18 +243,12 @@ class SlurmSurveyTest extends SlurmSite {
 
     @Test
     void protectedJobsGetCheckpointsExactlyWhereTheSurveySaysSo() throws IOException {
-        Set<String> names = Set.of(
-                "two nodes",
-                "connection",
-                "local file",
-                "SQLite",
-                "no requeue",
-                "between steps",
-                "pipeline",
-                "lock",
-                "own connection");
+        Set<String> names =
+                Set.of("connection", "local file", "SQLite", "no requeue", "pipeline", "lock", "own connection");
+        Stream<Sample> withNetwork = Stream.of(Sample.movable("srun", "srun sh -c '" + WAIT + "'"));
         Map<Sample, BatchJob> jobs = submit(
-                SAMPLES.stream().filter(sample -> names.contains(sample.name)).toList(),
+                Stream.concat(withNetwork, SAMPLES.stream().filter(sample -> names.contains(sample.name)))
+                        .toList(),
                 "--export ALL,FULCRUM_PROTECT=1h");
         JsonObject survey = JsonParser.parseString(run("fulcrum survey --json")).getAsJsonObject();
         assertAnswers(jobs, survey);
