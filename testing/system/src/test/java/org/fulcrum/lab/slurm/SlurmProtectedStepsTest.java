@@ -136,9 +136,10 @@ class SlurmProtectedStepsTest extends SlurmSite {
     @Test
     void jobWithPendingStepsGetsCheckpointsAndRestarts() throws IOException {
         String script = "for i in $(seq 12); do srun --exact -n1 -o /dev/null sh -c \"echo $i >>lines; " + PAUSE
-                + "\" 2>>waits & done; wait";
+                + "\" & done; wait";
         try (BatchJob job = new BatchJob(lab, PROTECT, script)) {
-            awaitOutput("11", "n3", "grep -c 'temporarily disabled' " + job.file("waits"));
+            // The srun of the running step has a child.
+            awaitOutput("13", "n1", "pgrep -cf '^[^ ]*/real/bin/srun'");
             checkpoint(job);
             run("fulcrum checkpoint " + job.name() + "; scontrol requeue " + job.id());
             awaitProtected(job, 1);
