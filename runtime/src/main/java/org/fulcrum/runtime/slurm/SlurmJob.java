@@ -233,12 +233,15 @@ public record SlurmJob(
         return (long) (Double.parseDouble(memory.group(1)) * Math.pow(1024, power));
     }
 
-    /** Returns this job with the CPUs of its largest part on each node, because a part may resume on any node. */
+    /**
+     * Returns this job with one node per part, each with the CPUs of the largest part, because a part may resume on any
+     * node. Slurm shows only the min number of nodes for a job that waits.
+     */
     public SlurmJob withRoomFor(List<Part> parts) {
         int largest = parts.stream().mapToInt(Part::allocatedProcessors).max().orElse(0);
         Demands even = new Demands(
                 demands.partition,
-                demands.nodeCount,
+                parts.size() > 1 ? parts.size() : demands.nodeCount,
                 Math.max(demands.processors, largest * parts.size()),
                 demands.memoryBytes,
                 demands.isExclusive,

@@ -9,7 +9,6 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.Ability;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.api.readiness.Prospect;
-import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobInspection;
@@ -22,18 +21,12 @@ record JobAssessment(SurveySettings settings) {
     private static final int MAX_CHARS = 400;
     private static final Prospect YES = Prospect.of(List.of());
 
+    /** The checks for a job outside Slurm. */
+    static final RequeueForecast.Result OUTSIDE_SLURM = new RequeueForecast.Result(YES, YES, YES, false);
+
     /** Examines the processes of one job for one kind of destination. */
     interface Examiner {
         Prospect examine(Ability ability);
-    }
-
-    /** Returns the checks for a job outside Slurm. */
-    static RequeueForecast.Result outsideSlurm(Job job) {
-        Prospect protect = job.isPart()
-                ? Prospect.of(
-                        List.of(Obstacle.UNPROTECTED.blocker("the job has a job network; start it without --nodes")))
-                : YES;
-        return new RequeueForecast.Result(YES, YES, protect, false);
     }
 
     /** Returns an examiner that makes each examination at most once. */

@@ -211,7 +211,7 @@ public final class NodeSurvey {
                 .filter(pid -> ProcFs.state(pid).equals(Optional.of('R')))
                 .count();
         int nodeCount = Math.max(1, job.parts().size());
-        RequeueForecast.Result checks = JobAssessment.outsideSlurm(job);
+        RequeueForecast.Result checks = JobAssessment.OUTSIDE_SLURM;
         JobAssessment.Examiner examiner = examinerOf(inspection);
         return new JobReadiness(
                 Job.wholeId(job.id()),

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
@@ -13,6 +14,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.lifecycle.JobOperation;
@@ -21,6 +23,7 @@ import org.fulcrum.runtime.lifecycle.JobSteps;
 import org.fulcrum.runtime.lifecycle.StepResult;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
@@ -147,10 +150,18 @@ final class Arrival implements JobSteps {
                     Obstacle.RESTART.blocker("it has restarted " + StoredJob.Checkpoint.MAX_RESTARTS
                             + " times from the same checkpoint"));
         }
+        Optional<Job> stored = context.images().imageOf(jobId).flatMap(StoreEntry::label).map(StoredJob::job);
+        List<Part> parts = stored.map(Job::parts).orElse(List.of());
         // With a closed ticket, an early end of the job would count as a further requeue.
         if (present.filter(found -> found.isOutdated(job)).isPresent()
-                && context.tickets().reopen(slurmId)) {
+                && context.tickets().reopen(slurmId, parts)) {
             return new StepResult.Again(Duration.ZERO);
+        }
+        // Slurm may start a requeued job before its ticket has told Slurm what the parts need.
+        if (present.filter(found -> found.isOfRestart() && found.state() == Ticket.State.STORED)
+                        .isPresent()
+                && stored.filter(this::lacksRoom).isPresent()) {
+            return requeueInOrder(job, "its allocation has other numbers of nodes or CPUs than its parts need");
         }
         Optional<Ticket> ticket = present.filter(Ticket::isOpen);
  Optional<Reason> failure = attempt(job, ticket);
@@ -166,7 +177,39 @@ final class Arrival implements JobSteps {
         if (isSettledElsewhere(failure.get())) {
             return pause();
         }
-        return isFinal(failure.get()) ? giveUp(job, failure.get()) : new StepResult.Again(RETRY);
+        if (!isFinal(failure.get())) {
+            return new StepResult.Again(RETRY);
+        }
+        // The job has died in this allocation. Slurm may need minutes to notice that one of its nodes has failed.
+        boolean hasLostPart = parts.size() > 1
+                && present.filter(found -> found.state() == Ticket.State.PROTECTED)
+                        .isPresent();
+        return hasLostPart && !needsPerson(failure.get())
+                ? requeueInOrder(job, failure.get().text())
+                : giveUp(job, failure.get());
+    }
+
+    private boolean lacksRoom(Job job) {
+        return job.hasPeers()
+                && context.local()
+                        .allocationOf(job)
+                        .map(proxy -> InnerSlurm.processorsPerNode(proxy.variable("SLURM_JOB_CPUS_PER_NODE")))
+                        .filter(processors -> !hasRoom(processors, job.parts()))
+                        .isPresent();
+    }
+
+    /** Returns whether an allocation with these CPUs per node suits the parts at their positions. */
+    private static boolean hasRoom(List<Integer> processors, List<Part> parts) {
+        return processors.size() == parts.size()
+                && IntStream.range(0, parts.size())
+                        .allMatch(i -> processors.get(i) >= parts.get(i).allocatedProcessors());
+    }
+
+    /** Requeues the job as Slurm does after a node failure. Without a hold, the job keeps its place in the queue. */
+    private StepResult requeueInOrder(SlurmJob job, String cause) throws IOException {
+        LOG.warn(LogEvent.SLURM_FAILED, "job {} cannot restart in its allocation, and is requeued: {}", jobId, cause);
+        context.slurm().requeue(job, false);
+        return pause();
     }
 
     /** A further part resumes when the ticket is closed: after the first part, or after a handover that has failed. */
@@ -237,10 +280,14 @@ final class Arrival implements JobSteps {
         }
     }
 
+    private static boolean needsPerson(Reason cause) {
+        return Stream.of(Obstacle.CHANGED_FILE, Obstacle.STORAGE, Obstacle.RESTART)
+                .anyMatch(kind -> kind.causes(cause));
+    }
+
     /** The job stays stored. It waits for a person if the cause lies in the job, and else for another node. */
     private StepResult giveUp(SlurmJob job, Reason cause) throws IOException {
-        boolean needsPerson = Stream.of(Obstacle.CHANGED_FILE, Obstacle.STORAGE, Obstacle.RESTART)
-                .anyMatch(kind -> kind.causes(cause));
+        boolean needsPerson = needsPerson(cause);
         LOG.warn(
                 LogEvent.SLURM_FAILED,
                 "job {} cannot resume on this node, and {}: {}",

@@ -105,13 +105,14 @@ final class Preemptions {
 
     /**
      * Returns whether the tasks of a further part must not get SIGTERM yet. Slurm sends that signal at the start of the
-     * grace time.
+     * grace time. A part that can restart from a checkpoint never gets it.
      */
     boolean delaysSignal(Job part) throws IOException {
-        Optional<SlurmJob> job = (context.canStore() ? confirm(part) : Optional.<SlurmJob>empty())
-                .filter(found -> mayStillBeStored(found, context.clock().epochMillis() / 1000));
-        job.filter(_ -> part.position() == 1).ifPresent(this::report);
-        return job.isPresent();
+        Optional<SlurmJob> preempted = context.canStore() ? confirm(part) : Optional.empty();
+        Optional<SlurmJob> storable = preempted.filter(
+                found -> mayStillBeStored(found, context.clock().epochMillis() / 1000));
+        storable.filter(_ -> part.position() == 1).ifPresent(this::report);
+        return storable.isPresent() || preempted.isPresent() && part.isProtected() && !ends.admitSignal(part);
     }
 
     /** A job that cannot be stored keeps at least half of its grace time for its own handler. */

@@ -46,7 +46,7 @@ record ProtectedEnds(SlurmContext context) {
         return !isRequeuedByHandover(job)
                 && context.slurm()
                         .job(job.slurmId())
-                        .filter(found -> isRequeued(found, job.id(), context.self()))
+                        .filter(found -> isRequeued(found, Job.wholeId(job.id()), context.self()))
                         .isPresent()
                 && !isRequeuedByHandover(job);
     }
@@ -90,7 +90,7 @@ record ProtectedEnds(SlurmContext context) {
     }
 
     /**
-     * Follows the SIGTERM of a proxy. Returns true if the job must not get the signal, because it will restart from its
+     * Follows the SIGTERM of a proxy or a holder. Returns true if the job must not get the signal, because it will restart from its
      * checkpoint, or is leaving the allocation.
      */
     boolean abortBeforeSignal(Job job) throws IOException {
@@ -102,13 +102,47 @@ record ProtectedEnds(SlurmContext context) {
         if (!isRequeued) {
             return false;
         }
-        if (checkpoints().statusOf(job).filter(JobCheckpoints.Status::isUsable).isPresent()) {
-            abort(job);
-            return true;
+        if (admitSignal(job)) {
+            return false;
+        }
+        abort(job);
+        return true;
+    }
+
+    /**
+     * Returns whether a job that Slurm will requeue may get SIGTERM, because it has no usable checkpoint. Such a job
+     * gets no further checkpoint.
+     */
+    boolean admitSignal(Job job) {
+        if (canRestart(job)) {
+            return false;
         }
         context.controller().observe(job, running -> running.with(RunningJob.Mark.SIGNALLED, true));
         checkpoints().withdraw(job, REQUEUED);
-        return false;
+        return true;
+    }
+
+    private boolean canRestart(Job job) {
+        return checkpoints().statusOf(job).filter(JobCheckpoints.Status::isUsable).isPresent();
+    }
+
+    /**
+     * Slurm kills a further part with its holder, for example if the holders' srun has lost a node. That is a crash,
+     * unless the job has ended in Slurm. Returns false if the part has ended for another cause.
+     */
+    private boolean abortIfHolderHasFailed(Job part) throws IOException {
+        boolean hasFailed = part.position() > 0
+                && canRestart(part)
+                && context.slurm().job(part.slurmId()).filter(SlurmJob::isRunning).isPresent()
+                && context.local().allocationOf(part).isEmpty();
+        if (hasFailed) {
+            LOG.warn(
+                    LogEvent.SLURM_FAILED,
+                    "the holder of job {} has ended, so the job restarts from its checkpoint",
+                    part.label());
+            checkpoints().abort(part);
+        }
+        return hasFailed;
     }
 
     /**
@@ -127,7 +161,8 @@ record ProtectedEnds(SlurmContext context) {
     StepResult decide(JobStatus status) {
         Job job = status.runningJob();
         try {
-            if (isUndecided(job) && (is(job, RunningJob.Mark.SIGNALLED) || !abortIfRequeued(job))) {
+            if (isUndecided(job)
+                    && (is(job, RunningJob.Mark.SIGNALLED) || !abortIfHolderHasFailed(job) && !abortIfRequeued(job))) {
                 checkpoints().withdraw(job, "it has ended");
             }
         } catch (IllegalStateException e) {

@@ -101,7 +101,7 @@ public record RequeueForecast(
         String script = facts.script(settings, job.slurmId());
         boolean usesSteps = slurmJob.demands().nodeCount() > 1 || HandoverWarnings.containsSrun(script);
         Optional<Reason> obstacle = SlurmProtection.obstacle(
-                        slurmJob, job.parts().size(), keepsOutput, script, clock.epochMillis())
+                        slurmJob, job.parts(), settings.release(), keepsOutput, script, clock.epochMillis())
                 .or(() -> allocation
                         .filter(found -> found.hasRunningStep(job))
                         .map(_ -> ObstacleKind.SCRIPT_WITH_SRUN.blocker("it runs " + SlurmProtection.SRUN)));

@@ -243,11 +243,16 @@ public final class SlurmJobs {
         }
     }
 
-    /** Answers a holder that has got SIGTERM. Returns true if it must ask again before it passes on the signal. */
+    /**
+     * Answers a holder that has got SIGTERM. Returns true if it must ask again before it passes on the signal. A
+     * protected part that Slurm has requeued ends before that.
+     */
     public boolean delaysSignal(int pid, int uid) throws OperatorException {
         Optional<Job> part = jobsBeside(pid, uid).filter(Job::hasPeers).findFirst();
         try {
-            return part.isPresent() && preemptions.delaysSignal(part.get());
+            return part.isPresent()
+                    && (preemptions.delaysSignal(part.get())
+                            || part.get().isProtected() && ends.abortBeforeSignal(part.get()));
         } catch (IOException e) {
             LOG.debug("the signal waits for the controller", e);
             return true;

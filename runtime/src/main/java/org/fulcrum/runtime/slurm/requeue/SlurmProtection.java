@@ -10,6 +10,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
@@ -89,13 +90,11 @@ public final class SlurmProtection {
         SlurmSettings settings = context.cluster().settings().get(SETTINGS_AGE);
         Optional<Reason> obstacle = obstacle(
                 slurmJob,
-                job.parts().size(),
+                job.parts(),
+                settings.release(),
                 RequeueCheck.keepsOutput(proxy, settings),
                 context.local().script(settings, job.slurmId()),
                 context.clock().epochMillis());
-        if (job.hasPeers()) {
-            throw new IOException("it has several nodes");
-        }
         if (obstacle.isPresent()) {
             throw new IOException(obstacle.get().text());
         }
@@ -113,8 +112,8 @@ public final class SlurmProtection {
         return new Protection(wanted.intervalMillis(), exceptions);
     }
 
-    /** Returns why a requeue could not continue a job from a checkpoint. {@code parts} is 0 without a job network. */
-    static Optional<Reason> obstacle(SlurmJob job, int parts, boolean keepsOutput, String script, long nowMillis) {
+    /** Returns why a requeue could not continue a job from a checkpoint. {@code release} is Slurm's. */
+    static Optional<Reason> obstacle(SlurmJob job, List<Part> parts, int release, boolean keepsOutput, String script, long nowMillis) {
         if (!job.isRequeueable()) {
             return Optional.of(ObstacleKind.NO_REQUEUE.blocker("Slurm may not requeue it; submit it with --requeue"));
         }
@@ -123,8 +122,9 @@ public final class SlurmProtection {
                     Obstacle.SLURM.blocker("a requeue would truncate its output; submit it with --open-mode=append"));
         }
         return RequeueCheck.obstacle(job, job.demands().nodeCount(), nowMillis)
+                .or(() -> RequeueCheck.sharesObstacle(parts, release).map(Obstacle.SLURM::blocker))
                 .map(cause -> cause.withText("it " + cause.text()))
-                .or(() -> parts == 0 ? obstacleWithoutNetwork(job, script) : Optional.empty());
+                .or(() -> parts.isEmpty() ? obstacleWithoutNetwork(job, script) : Optional.empty());
     }
 
     private static Optional<Reason> obstacleWithoutNetwork(SlurmJob job, String script) {

@@ -223,7 +223,7 @@ public final class StoredSlurmJobs {
                 context.tickets()
                         .queue(found.orElseThrow(), found.flatMap(Ticket::of).orElseThrow());
             case REOPEN -> {
-                if (context.tickets().reopen(job.slurmId())) {
+                if (context.tickets().reopen(job.slurmId(), job.parts())) {
                     tend(job);
                 }
             }
@@ -298,7 +298,7 @@ public final class StoredSlurmJobs {
         if (before.isOver() && careFor(before) != Care.END) {
             context.slurm().requeueEnded(before);
         }
-        boolean unusedReopened = context.tickets().reopen(job.slurmId());
+        boolean unusedReopened = context.tickets().reopen(job.slurmId(), job.parts());
         SlurmJob present = present(job);
         Ticket ticket = Ticket.of(present).orElseThrow(() -> RequeueCheck.refusal(job, "has lost its AdminComment"));
         boolean isInHandover = present.reservation().equals(BatchProxy.reservationOf(ticket.job()));

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -121,12 +122,12 @@ record Tickets(SlurmController slurm, NodeClock clock) {
     }
 
     /** Opens the ticket of a protected job that Slurm has requeued. Returns false for any other job. */
-    boolean reopen(String slurmId) throws IOException {
+    boolean reopen(String slurmId, List<Part> parts) throws IOException {
         return slurm.change(
                 slurmId,
                 job -> Ticket.of(job)
                         .filter(ticket -> ticket.isOutdated(job))
-                        .map(ticket -> List.of(TicketSettings.comment(job, ticket.reopened(job))))
+                        .map(ticket -> List.of(TicketSettings.comment(job, ticket.reopened(job.withRoomFor(parts)))))
                         .orElse(List.of()));
     }
 

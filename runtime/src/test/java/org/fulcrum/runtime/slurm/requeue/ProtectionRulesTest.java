@@ -113,7 +113,7 @@ class ProtectionRulesTest {
     void userLearnsWhyAJobIsUnprotected(String nodes, String requeue, String resources, String script, String cause) {
         SlurmJob job = SlurmJob.of(Map.of(
                 "State", "RUNNING", "BatchFlag", "1", "NumNodes", nodes, "Requeue", requeue, "tres-alloc", resources));
-        String obstacle = SlurmProtection.obstacle(job, 0, true, script, 0)
+        String obstacle = SlurmProtection.obstacle(job, List.of(), 2205, true, script, 0)
                 .map(Reason::text)
                 .orElse("none");
         assertTrue(obstacle.contains(cause), obstacle);

@@ -5,9 +5,12 @@ import static org.fulcrum.lab.slurm.BatchJob.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
+import org.fulcrum.lab.Mpi;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.MostlyWaits;
 import org.junit.jupiter.api.AfterEach;
@@ -29,14 +32,41 @@ class SlurmProtectedStepsTest extends SlurmSite {
             + "srun bash -c \"trap 'echo term >>traps; exit 3' TERM; echo $i >>lines\\$SLURM_PROCID; "
             + "until [ -e go$i ]; do sleep 0.1; done\" & wait $! || exit; done";
 
+    /** Like {@link #STEPS}, in one MPI job. A rank computes the number of its next step from those of all ranks. */
+    private static final String RANKS = """
+            #include <mpi.h>
+            #include <stdio.h>
+            #include <unistd.h>
+            int main(void) {
+                char name[32];
+                int rank, size, sum;
+                MPI_Init(NULL, NULL);
+                MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+                MPI_Comm_size(MPI_COMM_WORLD, &size);
+                for (int step = 1; step <= 3; step++) {
+                    MPI_Allreduce(&step, &sum, 1, MPI_INT, MPI_SUM, MPI_COMM_WORLD);
+                    sprintf(name, "lines%d", rank);
+                    FILE *lines = fopen(name, "a");
+                    fprintf(lines, "%d\\n", sum / size);
+                    fclose(lines);
+                    for (sprintf(name, "go%d", step); access(name, F_OK) != 0;)
+                        usleep(100000);
+                }
+                return MPI_Finalize();
+            }
+            """;
+
     SlurmProtectedStepsTest() {
         super("t-slurm-protected-steps");
     }
 
     /** Returns a job that has got its checkpoint in its first step, and is now in its second step. */
     private BatchJob start(int nodes, String options) throws IOException {
-        BatchJob job = new BatchJob(
-                lab, PROTECT + (nodes == 1 ? " " : " -w n1,n2 -N2 -n2 ") + options, STEPS);
+        return start(nodes, options, STEPS);
+    }
+
+    private BatchJob start(int nodes, String options, String script) throws IOException {
+        BatchJob job = new BatchJob(lab, PROTECT + (nodes == 1 ? " " : " -w n1,n2 -N2 -n2 ") + options, script);
         awaitLines(job, nodes, "1");
         checkpoint(job);
         Files.writeString(job.file("go1"), "");
@@ -77,23 +107,116 @@ class SlurmProtectedStepsTest extends SlurmSite {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, n1"})
+    @CsvSource({"1, n1", "2, n1", "2, n2"})
     void stepsContinueAfterTheFailureOfANode(int nodes, String failed) throws IOException {
         try (BatchJob job = start(nodes, "-t 20")) {
-            lab.off(failed);
-            try {
-                run("scontrol update NodeName=" + failed + " State=DOWN Reason=test");
-                awaitProtected(job, 1);
-                assertRanOnce(job, nodes);
-                assertContains("from its last checkpoint", job.text("err"));
-            } finally {
-                lab.on(failed);
-            }
+            assertSurvivesFailure(failed, job, nodes);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1})
+    @ValueSource(strings = {"n1", "n2"})
+    void mpiJobContinuesAfterTheFailureOfANode(String failed) throws IOException {
+        Files.writeString(lab.stateDirectory().resolve("ranks.c"), RANKS);
+        run("cd " + lab.stateDirectory() + "; " + Mpi.OPEN_MPI_4.command("mpicc") + " -o ranks ranks.c");
+        try (BatchJob job = start(2, "-t 20", "touch ready; " + Mpi.OPEN_MPI_4.command("mpirun") + " ../ranks")) {
+            assertSurvivesFailure(failed, job, 2);
+        }
+    }
+
+    /** The job must keep its priority, and so its place in the queue. */
+    private void assertSurvivesFailure(String failed, BatchJob job, int nodes) throws IOException {
+        String priority = job.field("PriorityLong");
+        lab.off(failed);
+        try {
+            run("scontrol update NodeName=" + failed + " State=DOWN Reason=test");
+            awaitProtected(job, 1);
+            assertEquals(priority, job.field("PriorityLong"));
+            assertRanOnce(job, nodes);
+            assertContains("from its last checkpoint", job.text("err"));
+        } finally {
+            lab.on(failed);
+        }
+    }
+
+    /** The lease ends long before SlurmdTimeout, so the proxy of the old allocation asks for the job first. */
+    @Test
+    void jobContinuesIfSlurmNoticesTheFailureAfterTheEndOfTheLease() throws IOException {
+        try (BatchJob job = start(2, "")) {
+            lab.off("n2");
+            try {
+                awaitText(job.name(), "fulcrum jobs --state stored");
+                assertEquals("RUNNING 0", job.field("State", "RestartCnt"));
+                run("scontrol update NodeName=n2 State=DOWN Reason=test");
+                awaitProtected(job, 1);
+                assertRanOnce(job, 2);
+            } finally {
+                lab.on("n2");
+            }
+        }
+    }
+
+    @Test
+    void jobContinuesAfterTheEndOfItsHolders() throws IOException {
+        try (BatchJob job = start(2, "")) {
+            run("scancel --signal=KILL " + job.id() + ".0");
+            awaitText(job.name(), "fulcrum jobs --state stored");
+            awaitProtected(job, 1);
+            assertRanOnce(job, 2);
+        }
+    }
+
+    /** The hold keeps Fulcrum from setting the number of nodes before Slurm has started the job on one node. */
+    @Test
+    void jobGetsItsNumberOfNodesAgain() throws IOException {
+        try (BatchJob job = start(2, "")) {
+            run("scontrol requeuehold " + job.id());
+            job.awaitFields("PENDING", "State");
+            run("sleep 1; scontrol update JobId=" + job.id()
+                    + " ReqNodeList= NumNodes=1-1 StartTime=now; scontrol release " + job.id());
+            awaitProtected(job, 2);
+            assertEquals("2", job.field("NumNodes"));
+            assertRanOnce(job, 2);
+        }
+    }
+
+    @Test
+    void jobStaysProtectedAfterADrainAndARollingReboot() throws IOException {
+        try (BatchJob job = start(2, "-t 20")) {
+            try {
+                run("fulcrum drain n2 --jobs --wait");
+                job.awaitFields("RUNNING n[1,3]", "State", "NodeList");
+                awaitProtected(job, 1);
+            } finally {
+                run("fulcrum undrain n2");
+            }
+            lab.exec("n3", Duration.ofMinutes(5), "fulcrum", "reboot", "n1", "--hibernate", "--wait")
+                    .requireSuccess();
+            awaitProtected(job, 2);
+            run("scontrol requeue " + job.id());
+            awaitProtected(job, 3);
+            assertRanOnce(job, 2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void tasksOfAPreemptedJobGetNoSigterm(int graceSeconds) throws IOException {
+        try (Closeable _ = configure(
+                        "PreemptType=preempt/partition_prio",
+                        "PreemptMode=REQUEUE",
+                        "PartitionName=low Nodes=n1,n2 PriorityTier=0 GraceTime=" + graceSeconds);
+                BatchJob job = start(2, "-t 20 -p low")) {
+            job.submit("-w n1 --exclusive -J filler -o /dev/null --wrap 'touch urgent'");
+            job.await("urgent");
+            awaitProtected(job, 1);
+            assertRanOnce(job, 2);
+            assertEquals(graceSeconds == 0, job.text("err").contains("from its last checkpoint"), job.text("err"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
     void stepsContinueAfterTwoRequeues(int nodes) throws IOException {
         try (BatchJob job = start(nodes, "")) {
             assertEquals("fulcrum-parts", run("squeue -h -s -o %j -j " + job.id() + " | grep -vx batch"));
@@ -109,7 +232,7 @@ class SlurmProtectedStepsTest extends SlurmSite {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1})
+    @ValueSource(ints = {1, 2})
     void scancelEndsTheJobAndRemovesItsCheckpoint(int nodes) throws IOException {
         try (BatchJob job = start(nodes, "")) {
             run("scancel " + job.id());

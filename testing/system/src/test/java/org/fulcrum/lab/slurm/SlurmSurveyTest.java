@@ -275,7 +275,7 @@ class SlurmSurveyTest extends SlurmSite {
                 "n3",
                 "cd /; " + AS_USER + "fulcrum run --no-auto -- sleep 900 </dev/null >/dev/null 2>&1 & echo $!");
         try {
-            awaitText("slurm/" + jobs.getLast().id() + " nobody 2 2 yes yes no", "fulcrum survey | tr -s ' '");
+            awaitText("slurm/" + jobs.getLast().id() + " nobody 2 2 yes yes yes", "fulcrum survey | tr -s ' '");
             awaitText(" nobody 1 1 yes yes yes", "fulcrum survey --local | tr -s ' '");
             JsonObject ofDaemons =
                     JsonParser.parseString(run("fulcrum survey --json")).getAsJsonObject();
