@@ -99,8 +99,8 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
     }
 
     /**
-     * Returns whether a process is an srun that slurm-client.sh has not directed to an inner Slurm. guard/calls.c has the
-     * same rule. A process that is just starting or ending has no variables, and does not count.
+     * Returns whether a process is an srun that slurm-client.sh has not directed to an inner Slurm. guard/calls.c has
+     * the same rule. A process that is just starting or ending has no variables, and does not count.
      */
     public static boolean isSrunOfSite(int pid) {
         Map<String, String> variables = isSrun(pid) ? ProcFs.environment(pid) : Map.of();

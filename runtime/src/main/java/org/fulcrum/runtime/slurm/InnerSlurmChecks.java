@@ -65,7 +65,8 @@ public final class InnerSlurmChecks {
     private static boolean isIdleSrun(FrozenProcess srun) {
         Registers call = srun.mainThread();
         return isIn(call, Nr.POLL, Nr.PPOLL)
-                || isIn(call, Nr.READ) && ProcFs.parent(srun.pid()).filter(InnerSlurm::isSrun).isPresent()
+                || isIn(call, Nr.READ)
+                        && ProcFs.parent(srun.pid()).filter(InnerSlurm::isSrun).isPresent()
                 || isIn(call, Nr.FUTEX)
                         && call.argument(FUTEX_TIMEOUT) == 0
                         && srun.hasConnection().getAsBoolean();

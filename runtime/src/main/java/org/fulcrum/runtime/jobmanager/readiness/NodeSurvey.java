@@ -161,7 +161,8 @@ public final class NodeSurvey {
                 inspection.job(),
                 proxy,
                 inspection.members());
-        return readiness(slurmJob, step, false, forecast.check(settings.canStore(), settings.slurm()), examinerOf(inspection));
+        return readiness(
+                slurmJob, step, false, forecast.check(settings.canStore(), settings.slurm()), examinerOf(inspection));
     }
 
     private JobReadiness unmanagedJob(SlurmJob slurmJob, BatchStep step) throws IOException {

@@ -150,7 +150,8 @@ final class Arrival implements JobSteps {
                     Obstacle.RESTART.blocker("it has restarted " + StoredJob.Checkpoint.MAX_RESTARTS
                             + " times from the same checkpoint"));
         }
-        Optional<Job> stored = context.images().imageOf(jobId).flatMap(StoreEntry::label).map(StoredJob::job);
+        Optional<Job> stored =
+                context.images().imageOf(jobId).flatMap(StoreEntry::label).map(StoredJob::job);
         List<Part> parts = stored.map(Job::parts).orElse(List.of());
         // With a closed ticket, an early end of the job would count as a further requeue.
         if (present.filter(found -> found.isOutdated(job)).isPresent()

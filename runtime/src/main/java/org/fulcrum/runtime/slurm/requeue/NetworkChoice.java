@@ -22,7 +22,10 @@ enum NetworkChoice {
      * @param protectsSteps whether the job asks for protection, and has several nodes or uses srun
      */
     static NetworkChoice of(
-            UnaryOperator<String> variables, Collection<String> movablePartitions, BooleanSupplier protectsSteps, boolean hasRdma) {
+            UnaryOperator<String> variables,
+            Collection<String> movablePartitions,
+            BooleanSupplier protectsSteps,
+            boolean hasRdma) {
         if (variables.apply(VARIABLE).equals("off")) {
             return UNWANTED;
         }
@@ -39,8 +42,9 @@ enum NetworkChoice {
     /** Returns the first line for the output of a job. */
     Optional<String> warning(UnaryOperator<String> variables) {
         if (this == LEFT_TO_USER) {
-            return Optional.of("protecting this job needs a job network, which hides the node's RDMA adapters; submit"
-                    + " it with FULCRUM_NETWORK=on to protect it and use TCP, or with FULCRUM_NETWORK=off to keep RDMA");
+            return Optional.of(
+                    "protecting this job needs a job network, which hides the node's RDMA adapters; submit"
+                            + " it with FULCRUM_NETWORK=on to protect it and use TCP, or with FULCRUM_NETWORK=off to keep RDMA");
         }
         return Optional.of(VARIABLE + " is ignored, because it must be on or off")
                 .filter(_ -> !variables.apply(VARIABLE).matches("|on|off"));

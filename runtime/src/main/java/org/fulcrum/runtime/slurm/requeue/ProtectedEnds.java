@@ -90,8 +90,8 @@ record ProtectedEnds(SlurmContext context) {
     }
 
     /**
-     * Follows the SIGTERM of a proxy or a holder. Returns true if the job must not get the signal, because it will restart from its
-     * checkpoint, or is leaving the allocation.
+     * Follows the SIGTERM of a proxy or a holder. Returns true if the job must not get the signal, because it will
+     * restart from its checkpoint, or is leaving the allocation.
      */
     boolean abortBeforeSignal(Job job) throws IOException {
         boolean isRequeued = isRequeued(job);
@@ -123,7 +123,10 @@ record ProtectedEnds(SlurmContext context) {
     }
 
     private boolean canRestart(Job job) {
-        return checkpoints().statusOf(job).filter(JobCheckpoints.Status::isUsable).isPresent();
+        return checkpoints()
+                .statusOf(job)
+                .filter(JobCheckpoints.Status::isUsable)
+                .isPresent();
     }
 
     /**
@@ -133,7 +136,10 @@ record ProtectedEnds(SlurmContext context) {
     private boolean abortIfHolderHasFailed(Job part) throws IOException {
         boolean hasFailed = part.position() > 0
                 && canRestart(part)
-                && context.slurm().job(part.slurmId()).filter(SlurmJob::isRunning).isPresent()
+                && context.slurm()
+                        .job(part.slurmId())
+                        .filter(SlurmJob::isRunning)
+                        .isPresent()
                 && context.local().allocationOf(part).isEmpty();
         if (hasFailed) {
             LOG.warn(

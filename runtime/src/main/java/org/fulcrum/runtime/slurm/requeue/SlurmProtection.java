@@ -113,7 +113,8 @@ public final class SlurmProtection {
     }
 
     /** Returns why a requeue could not continue a job from a checkpoint. {@code release} is Slurm's. */
-    static Optional<Reason> obstacle(SlurmJob job, List<Part> parts, int release, boolean keepsOutput, String script, long nowMillis) {
+    static Optional<Reason> obstacle(
+            SlurmJob job, List<Part> parts, int release, boolean keepsOutput, String script, long nowMillis) {
         if (!job.isRequeueable()) {
             return Optional.of(ObstacleKind.NO_REQUEUE.blocker("Slurm may not requeue it; submit it with --requeue"));
         }

@@ -279,7 +279,9 @@ class SlurmProtectedStepsTest extends SlurmSite {
         BatchJob.shell(lab, "n1", "mount -t tmpfs none /sys/class && cd /sys/class && mkdir -p net infiniband/mlx5_0");
         try {
             try (BatchJob job = new BatchJob(lab, PROTECT, script)) {
-                assertContains("hides the node's RDMA", job.text("err").lines().findFirst().orElse(""));
+                assertContains(
+                        "hides the node's RDMA",
+                        job.text("err").lines().findFirst().orElse(""));
                 assertContains("it is unprotected", job.text("err"));
             }
             try (BatchJob job = new BatchJob(lab, PROTECT + ",FULCRUM_NETWORK=on", script)) {

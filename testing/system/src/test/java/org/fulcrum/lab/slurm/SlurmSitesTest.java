@@ -110,7 +110,9 @@ class SlurmSitesTest extends SlurmSite {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"-N1 | 0", "-w n1,n2 -N2 -n2 | 0 1"})
+    @CsvSource(
+            delimiter = '|',
+            value = {"-N1 | 0", "-w n1,n2 -N2 -n2 | 0 1"})
     void protectedStepsWithAPrivateTmpRestartWithTheirFiles(String nodes, String ranks) throws IOException {
         String script = "srun sh -c 'echo $SLURM_PROCID >/tmp/rank'; " + PAUSE + "srun cat /tmp/rank | sort | xargs";
         try (Closeable _ = usePrivateTmp();
