@@ -22,7 +22,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
  */
 public final class InnerSlurmChecks {
     private static final Set<Integer> DAEMON_PORTS = Set.of(InnerSlurm.CONTROLLER_PORT, InnerSlurm.NODE_PORT);
-    private static final int FUTEX_TIMEOUT = 3;
+    private static final int TIMEOUT_ARGUMENT = 3;
 
     private InnerSlurmChecks() {}
 
@@ -68,7 +68,7 @@ public final class InnerSlurmChecks {
                 || isIn(call, Nr.READ)
                         && ProcFs.parent(srun.pid()).filter(InnerSlurm::isSrun).isPresent()
                 || isIn(call, Nr.FUTEX)
-                        && call.argument(FUTEX_TIMEOUT) == 0
+                        && call.argument(TIMEOUT_ARGUMENT) == 0
                         && srun.hasConnection().getAsBoolean();
     }
 
