@@ -132,9 +132,17 @@ public final class ProtectionStarts {
 
     /** Gives a further part its guard, unless an earlier attempt has done that. */
     MoveResult guardPart(Job part, Protection wanted, boolean isLate) {
-        return part.isProtected()
-                ? new MoveResult.Moved(new MoveCost(ports.self(), Job.CHECKPOINT, 0, 0, 0))
-                : moveBelowKeeper(part, wanted, isLate ? LATE_START : START);
+        if (part.isProtected()) {
+            return new MoveResult.Moved(new MoveCost(ports.self(), Job.CHECKPOINT, 0, 0, 0));
+        }
+        if (!ports.controller().claim(part.id(), JobOperation.FIRST_GUARD, _ -> true)) {
+            return refused(Obstacle.BUSY, "its protection has already begun");
+        }
+        try {
+            return moveBelowKeeper(part, wanted, isLate ? LATE_START : START);
+        } finally {
+            ports.controller().release(part.id(), JobOperation.FIRST_GUARD);
+        }
     }
 
     /** The streams of a job and its terms in Slurm do not change. Any other obstacle may pass. */
