@@ -27,9 +27,14 @@ record Arrivals(SlurmContext context) {
         context.controller().submit(jobId, JobOperation.ARRIVAL, new Arrival(context, jobId, slurmId));
     }
 
-    /** Like {@link #note}, if the checkpoint directory has the part for this Slurm job. */
+    /**
+     * Like {@link #note}, if the checkpoint directory has the part for this Slurm job. A part that is getting its guard
+     * resumes without its holder.
+     */
     void noteIfStored(String partId, String slurmId) throws OperatorException {
-        if (!context.controller().status(partId).has(JobOperation.ARRIVAL)
+        JobStatus status = context.controller().status(partId);
+        if (!status.has(JobOperation.ARRIVAL)
+                && !status.has(JobOperation.FIRST_GUARD)
                 && context.images().imageOf(partId).flatMap(StoreEntry::label).stream()
                         .anyMatch(label -> label.job().slurmId().equals(slurmId))) {
             note(partId, slurmId);

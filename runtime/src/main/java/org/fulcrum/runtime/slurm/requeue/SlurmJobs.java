@@ -251,7 +251,8 @@ public final class SlurmJobs {
         Optional<Job> part = jobsBeside(pid, uid).filter(Job::hasPeers).findFirst();
         try {
             return part.isPresent()
-                    && (preemptions.delaysSignal(part.get())
+                    && (context.controller().status(part.get().id()).has(JobOperation.FIRST_GUARD)
+                            || preemptions.delaysSignal(part.get())
                             || part.get().isProtected() && ends.abortBeforeSignal(part.get()));
         } catch (IOException e) {
             LOG.debug("the signal waits for the controller", e);
