@@ -243,11 +243,17 @@ public final class SlurmJobs {
         }
     }
 
-    /** Answers a holder that has got SIGTERM. Returns true if it must ask again before it passes on the signal. */
+    /**
+     * Answers a holder that has got SIGTERM. Returns true if it must ask again before it passes on the signal. A
+     * protected part that Slurm has requeued ends before that.
+     */
     public boolean delaysSignal(int pid, int uid) throws OperatorException {
         Optional<Job> part = jobsBeside(pid, uid).filter(Job::hasPeers).findFirst();
         try {
-            return part.isPresent() && preemptions.delaysSignal(part.get());
+            return part.isPresent()
+                    && (context.controller().status(part.get().id()).has(JobOperation.FIRST_GUARD)
+                            || preemptions.delaysSignal(part.get())
+                            || part.get().isProtected() && ends.abortBeforeSignal(part.get()));
         } catch (IOException e) {
             LOG.debug("the signal waits for the controller", e);
             return true;
@@ -290,16 +296,14 @@ public final class SlurmJobs {
 
     private Start firstStart(int pid, SlurmAllocation proxy, Supplier<Job> planned) {
         context.local().recordSteps(pid);
-        Optional<SlurmAllocation> asking = Optional.of(proxy)
-                .filter(_ -> NetworkStarts.isWanted(
-                        proxy, context.slurmPorts().rules().get(), () -> networks.scriptOf(proxy)));
+        NetworkChoice network = networks.choiceFor(proxy);
         return new Start(
                 Optional.empty(),
                 false,
-                asking.map(_ -> networks.plan(pid, planned.get())),
+                network == NetworkChoice.WANTED ? Optional.of(networks.plan(pid, planned.get())) : Optional.empty(),
                 Stream.of(
+                                network.warning(proxy::variable).stream(),
                                 SlurmProtection.warnings(proxy).stream(),
-                                NetworkStarts.warning(proxy).stream(),
                                 context.totalTimeOf(proxy).warning().stream())
                         .flatMap(lines -> lines)
                         .reduce((first, second) -> first + "; " + second));

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
@@ -28,7 +29,9 @@ public final class SlurmProtection {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlurmProtection.class);
     static final Duration SETTINGS_AGE = Duration.ofSeconds(10);
-    static final String SRUN = "srun, whose tasks run outside the job";
+    private static final String ADVICE = "; submit it with FULCRUM_NETWORK=on";
+
+    static final String SRUN = "srun, whose tasks run outside the job" + ADVICE;
 
     private final SlurmContext context;
     private final ProtectedEnds ends;
@@ -87,7 +90,8 @@ public final class SlurmProtection {
         SlurmSettings settings = context.cluster().settings().get(SETTINGS_AGE);
         Optional<Reason> obstacle = obstacle(
                 slurmJob,
-                job.isPart(),
+                job.parts(),
+                settings.release(),
                 RequeueCheck.keepsOutput(proxy, settings),
                 context.local().script(settings, job.slurmId()),
                 context.clock().epochMillis());
@@ -108,15 +112,9 @@ public final class SlurmProtection {
         return new Protection(wanted.intervalMillis(), exceptions);
     }
 
-    /** Returns why a requeue could not continue a job from a checkpoint. */
+    /** Returns why a requeue could not continue a job from a checkpoint. {@code release} is Slurm's. */
     static Optional<Reason> obstacle(
-            SlurmJob job, boolean hasNetwork, boolean keepsOutput, String script, long nowMillis) {
-        if (job.demands().nodeCount() > 1) {
-            return Optional.of(ObstacleKind.MULTI_NODE.blocker("it has several nodes"));
-        }
-        if (hasNetwork) {
-            return Optional.of(Obstacle.SLURM.blocker("it has a job network; submit it with FULCRUM_NETWORK=off"));
-        }
+            SlurmJob job, List<Part> parts, int release, boolean keepsOutput, String script, long nowMillis) {
         if (!job.isRequeueable()) {
             return Optional.of(ObstacleKind.NO_REQUEUE.blocker("Slurm may not requeue it; submit it with --requeue"));
         }
@@ -124,10 +122,18 @@ public final class SlurmProtection {
             return Optional.of(
                     Obstacle.SLURM.blocker("a requeue would truncate its output; submit it with --open-mode=append"));
         }
-        if (HandoverWarnings.containsSrun(script)) {
-            return Optional.of(ObstacleKind.SCRIPT_WITH_SRUN.blocker("its script contains " + SRUN));
+        return RequeueCheck.obstacle(job, job.demands().nodeCount(), nowMillis)
+                .or(() -> RequeueCheck.sharesObstacle(parts, release).map(Obstacle.SLURM::blocker))
+                .map(cause -> cause.withText("it " + cause.text()))
+                .or(() -> parts.isEmpty() ? obstacleWithoutNetwork(job, script) : Optional.empty());
+    }
+
+    private static Optional<Reason> obstacleWithoutNetwork(SlurmJob job, String script) {
+        if (job.demands().nodeCount() > 1) {
+            return Optional.of(ObstacleKind.MULTI_NODE.blocker("it has several nodes, but no job network" + ADVICE));
         }
-        return RequeueCheck.obstacle(job, 0, nowMillis).map(cause -> cause.withText("it " + cause.text()));
+        return Optional.of(ObstacleKind.SCRIPT_WITH_SRUN.blocker("its script contains " + SRUN))
+                .filter(_ -> HandoverWarnings.containsSrun(script));
     }
 
     /** Takes {@link #begin} back, because the job stays unprotected. */
@@ -164,6 +170,6 @@ public final class SlurmProtection {
                     + e.getMessage());
         }
         return Optional.of("it runs " + SRUN)
-                .filter(_ -> context.local().hasSrun(context.jobs().members(job)));
+                .filter(_ -> context.local().hasSrunOfSite(context.jobs().members(job)));
     }
 }
