@@ -171,8 +171,9 @@ public final class TracedProcess {
                     options,
                     tid -> {
                         attached.add(tid);
-                        hostTid.put(nested ? PidNamespace.innerId(tid) : tid, tid);
-                        repeatCallEndedByStop(tid);
+                        int homeTid = nested ? PidNamespace.innerId(tid) : tid;
+                        hostTid.put(homeTid, tid);
+                        repeatCallEndedByStop(homeTid, tid);
                     });
         }
         if (pid != except && !hostTid.containsKey(leader)) {
@@ -184,10 +185,10 @@ public final class TracedProcess {
      * Makes a thread repeat a call that its stop has ended with EINTR. This happens at once, because the program
      * continues if the runtime dies now. {@link #stopRegisters} still shows the stop.
      */
-    private void repeatCallEndedByStop(int tid) {
+    private void repeatCallEndedByStop(int homeTid, int tid) {
         Registers stopped = ptrace.registers(tid);
         if (StoppedCalls.endedByTracer(stopped)) {
-            registersByTid.put(tid, stopped);
+            registersByTid.put(homeTid, stopped);
             Registers repeating = stopped.copy();
             repeating.rax(-Errno.ERESTARTNOHAND);
             ptrace.setRegisters(tid, repeating);
