@@ -23,35 +23,59 @@ import org.slf4j.LoggerFactory;
 public record ConnectionResets(Job job, FrozenCopy copy, Supplier<UserAgent> agents) implements JobParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionResets.class);
 
-    /** Follows the commit at once, so that a server has freed its licence when the job asks again. */
-    public void abort(List<OutsideConnection> connections, List<Integer> relays) throws IOException {
-        copy.storeResets(connections.stream()
-                .filter(connection -> connection.peer() instanceof OutsidePeer.Tcp)
-                .map(connection -> new FrozenCopy.Reset(
-                        ProcessId.of(connection.holders().getFirst().pid()),
-                        connection.peer().word()))
-                .toList());
-        connections.forEach(connection -> connection.abort(relays));
+    /** Precedes the commit, so that a failed write leaves the job and its connections as they are. */
+    public void prepare(List<OutsideConnection> connections) throws IOException {
+        copy.resets()
+                .draft(connections.stream()
+                        .filter(connection -> connection.peer() instanceof OutsidePeer.Tcp)
+                        .map(connection -> new ResetFile.Reset(
+                                ProcessId.of(connection.holders().getFirst().pid()),
+                                connection.peer().word()))
+                        .toList());
     }
 
-    public static String describe(FrozenCopy.Reset reset) {
+    /**
+     * Follows the commit at once, so that a server has freed its licence when the job asks again. Only logs failures,
+     * because the move must continue.
+     */
+    public void abort(List<OutsideConnection> connections, List<Integer> relays) {
+        try {
+            copy.resets().confirm();
+        } catch (IOException e) {
+            LOG.warn(LogEvent.FILE_ERROR, "cannot record the resets of job {}: {}", job.label(), e.getMessage());
+        }
+        for (OutsideConnection connection : connections) {
+            try {
+                connection.abort(relays);
+            } catch (RuntimeException e) {
+                LOG.warn(
+                        LogEvent.MOVE_FAILED,
+                        "cannot reset the connection of job {} to {}, so its server sees a plain close: {}",
+                        job.label(),
+                        connection.peer().word(),
+                        e.getMessage());
+            }
+        }
+    }
+
+    public static String describe(ResetFile.Reset reset) {
         return "the connection to " + PlainText.ofBytes(reset.peer())
                 + " was reset, because the job was migrated, stored or restarted";
     }
 
     @Override
-    public void afterKept(List<ProcessId> processes) throws IOException {
+    public void afterKept(List<ProcessId> processes) {
         report();
     }
 
     @Override
-    public void afterArrival(List<ProcessId> processes) throws IOException {
+    public void afterArrival(List<ProcessId> processes) {
         report();
     }
 
     /** The first process of a further part has no output, but its launcher forwards that of the ranks. */
-    private void report() throws IOException {
-        copy.resets().stream()
+    private void report() {
+        copy.resets().read().stream()
                 .collect(Collectors.groupingBy(
                         reset -> job.position() == 0
                                 ? new ProcessId(job.firstPid(), job.firstStartTicks())

@@ -34,7 +34,6 @@ import org.fulcrum.runtime.wire.RecordCodec;
  */
 public record FrozenCopy(Path directory) {
     private static final String CAPTURE = "capture";
-    private static final String RESETS = "resets";
 
     /** The locks of one process. */
     public record Locks(ProcessId process, List<FileLock> held) {}
@@ -45,29 +44,9 @@ public record FrozenCopy(Path directory) {
     /** The signals of all processes, and the time of the commit in milliseconds since 1970. */
     public record Capture(long millis, List<CapturedSignals> members) {}
 
-    /** A connection to the outside that a process has lost. */
-    public record Reset(ProcessId holder, String peer) {}
-
-    /** The content of the file with the resets. */
-    public record Resets(List<Reset> all) {}
-
-    /** Stores the resets that the job must learn of if this copy resumes. */
-    public void storeResets(List<Reset> resets) throws IOException {
-        if (!resets.isEmpty()) {
-            Files.move(
-                    Files.write(
-                            directory.resolve("new." + RESETS), RecordCodec.encode(Resets.class, new Resets(resets))),
-                    directory.resolve(RESETS),
-                    StandardCopyOption.ATOMIC_MOVE);
-        }
-    }
-
-    public List<Reset> resets() throws IOException {
-        Path file = directory.resolve(RESETS);
-        return Files.exists(file)
-                ? RecordCodec.decode(Resets.class, new FrameReader(Files.readAllBytes(file)))
-                        .all()
-                : List.of();
+    /** Returns the resets that the job must learn of if this copy resumes. */
+    public ResetFile resets() {
+        return new ResetFile(directory);
     }
 
     public void storeCapture(Capture capture) throws IOException {

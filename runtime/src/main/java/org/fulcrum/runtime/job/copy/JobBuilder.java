@@ -162,7 +162,8 @@ public final class JobBuilder implements AutoCloseable {
             observer.filesCreated();
             List<FrozenCopy.Locks> locks = readMembers(reader, image, processes, files);
             files.seal();
-            place.copy.storeResets(files.resets());
+            place.copy.resets().draft(files.resets());
+            place.copy.resets().confirm();
             for (JobParticipant participant : participants) {
                 participant.afterBuild(keeper.pid());
             }

@@ -303,9 +303,9 @@ public final class NewFiles implements AutoCloseable {
     }
 
     /** Returns the live connections that the job has lost. */
-    List<FrozenCopy.Reset> resets() {
+    List<ResetFile.Reset> resets() {
         Set<Integer> kept = place.keptFiles().map(Map::keySet).orElse(Set.of());
-        Map<Integer, FrozenCopy.Reset> byOpenFile = new TreeMap<>();
+        Map<Integer, ResetFile.Reset> byOpenFile = new TreeMap<>();
         for (JobImage.Member member : image.members()) {
             for (MemberFiles.Descriptor descriptor : member.files().descriptors()) {
                 if (describe(descriptor).content() instanceof BrokenConnection broken
@@ -313,7 +313,7 @@ public final class NewFiles implements AutoCloseable {
                         && !kept.contains(descriptor.openFile())) {
                     byOpenFile.putIfAbsent(
                             descriptor.openFile(),
-                            new FrozenCopy.Reset(
+                            new ResetFile.Reset(
                                     ProcessId.of(family.agent(member.pid()).localPid()), broken.peer()));
                 }
             }

@@ -207,6 +207,8 @@ public final class JobMove {
         boolean isInPlace = destination.staysOnNode();
         if (isInPlace) {
             context.keptFiles().keep(handover.record().image(), found);
+        } else {
+            context.resetsOf(handover.record()).prepare(found.inventory().outsideConnections());
         }
         progress.beginCommit();
         JobParticipants.of(context, handover.record()).run(JobParticipant::beforeCommit);

@@ -185,7 +185,7 @@ public final class JobResume {
                 new NewCopy(context, records, root, handover, participants)
                         .build(reader, pages, pages::closeCopies, () -> beginCommit(progress));
             }
-            handover.copy().resets().stream()
+            handover.copy().resets().read().stream()
                     .map(ConnectionResets::describe)
                     .distinct()
                     .map(Obstacle.RESET::warning)
