@@ -175,6 +175,9 @@ public final class SocketFlags {
     /** Both ends have ended their writing at the same time. */
     public static final int TCP_CLOSING = 11;
 
+    /** By default, the kernel chooses a port from this one on, if a program asks for any port. */
+    public static final int FIRST_EPHEMERAL_PORT = 32_768;
+
     /** Counts the bytes that a connection has never sent. */
     public static final int SIOCOUTQNSD = 0x894b;
 }

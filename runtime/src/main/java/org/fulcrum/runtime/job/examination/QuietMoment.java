@@ -9,6 +9,7 @@ import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.ResetRules;
 import org.fulcrum.runtime.job.socket.OutsideConnection;
+import org.fulcrum.runtime.job.socket.UnixTraffic;
 import org.fulcrum.runtime.move.process.MoveFailed;
 import org.fulcrum.runtime.move.steps.MoveProgress;
 
@@ -44,6 +45,9 @@ public final class QuietMoment {
     }
 
     private Optional<OutsideConnection> firstBusy() {
-        return connections.stream().filter(connection -> !connection.isQuiet()).findFirst();
+        return connections.stream()
+                .filter(connection -> !connection.isQuiet())
+                .findFirst()
+                .or(() -> UnixTraffic.firstActive(connections));
     }
 }

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job.holding;
 
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
+import static org.fulcrum.runtime.abi.SocketFlags.FIRST_EPHEMERAL_PORT;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_NETLINK;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_PROTOCOL;
@@ -56,7 +57,6 @@ public record DatagramClient(
     private static final int MEMBERSHIP_BYTES = 64;
     private static final int NETLINK_ADDRESS_BYTES = 12;
     private static final int NETLINK_PORT = 4;
-    private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
     static boolean isOfLog(Description socket) {
         return Descriptors.option(socket.fd(), SO_TYPE) == SOCK_DGRAM

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.network;
 
+import static org.fulcrum.runtime.abi.SocketFlags.FIRST_EPHEMERAL_PORT;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_LISTEN;
 
 import java.nio.ByteBuffer;
@@ -21,9 +22,7 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
  * a fixed port, not only on the loopback address, and has no client at two consecutive checks. Used by one thread.
  */
 public final class UnreachableServers {
-    /** A new network namespace chooses ports from this range, if a program asks for any port. */
-    private static final int FIRST_EPHEMERAL_PORT = 32_768;
-
+    /** A new network namespace chooses ports up to this one, if a program asks for any port. */
     private static final int LAST_EPHEMERAL_PORT = 60_999;
 
     /** The programs that map one of these files listen only for their own job. */

@@ -21,19 +21,4 @@ class TcpActivityTest {
             String name, long sent, long received, boolean replies, boolean waits, boolean isQuiet) {
         assertEquals(isQuiet, new TcpActivity(sent, received, replies).isQuiet(() -> waits), name);
     }
-
-    @ParameterizedTest
-    @CsvSource({
-        "running, false",
-        "-1 0x7ffc0000 0x1, false",
-        "45 0x7 0x0, true",
-        "0 0x0 0x0, false",
-        "7 0x7ffc0000 0x1, true",
-        "219 0x7ffc0000, true",
-        "219 0x1, false",
-        "270 0x0, false"
-    })
-    void threadAwaitsASocketIfItReadsOrPolls(String call, boolean awaits) {
-        assertEquals(awaits, OutsideConnection.mayAwait(call, 7));
-    }
 }

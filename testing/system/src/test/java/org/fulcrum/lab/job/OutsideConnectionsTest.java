@@ -110,6 +110,32 @@ class OutsideConnectionsTest {
     }
 
     @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"here", "--nodes n1"})
+    void hibernationResetsOnlyWithTheOption(String home) throws IOException {
+        try (ScriptJob job = start(home, "", LICENSED)) {
+            assertContains("FULCRUM_RESET=" + peer, job.order("hibernate"));
+            assertContains(peer + " is reset", job.order("hibernate", "--reset-connections"));
+            job.order("resume").requireSuccess();
+            assertEnds(job, "granted\ngranted", 1);
+        }
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--hibernate"})
+    void drainResetsOnlyWithTheOption(String target) throws IOException {
+        String drain = "fulcrum drain n1 --jobs --wait " + target;
+        try (ScriptJob job = start("here", "", LICENSED)) {
+            assertContains(peer, lab.exec("n3", ScriptJob.TIMEOUT, "sh", "-c", drain + " --deadline 3"));
+            assertContains(
+                    peer + " is reset", lab.exec("n3", ScriptJob.TIMEOUT, "sh", "-c", drain + " --reset-connections"));
+            lab.fulcrum("n3", "undrain", "n1").requireSuccess();
+            assertEnds(job, "granted\ngranted", 1);
+        }
+    }
+
+    @SecondTier
     @Test
     void socketsThatLoseNothingNeedNoSetting() throws IOException {
         try (ScriptJob job = start("here", "", """
@@ -160,7 +186,7 @@ class OutsideConnectionsTest {
 
     @SecondTier
     @Test
-    void unixConnectionIsResetByItsPath() throws IOException {
+    void unixConnectionOfAnEventLoopIsResetByItsPath() throws IOException {
         Process listener = lab.startCommand(
                 "n1",
                 "python3",
@@ -168,7 +194,8 @@ class OutsideConnectionsTest {
                 "import os, socket; os.umask(0); s = socket.create_server('/tmp/service', family=socket.AF_UNIX); print(flush=True); s.accept()[0].recv(1)");
         assertEquals("", listener.inputReader().readLine());
         try (ScriptJob job = start("here", "/tmp/service", """
-            s = socket.socket(socket.AF_UNIX); s.connect('/tmp/service'); pause()
+            s = socket.socket(socket.AF_UNIX); s.connect('/tmp/service'); open('ready', 'w').close()
+            import select; select.select([s, os.pipe()[0]], [], []); pause()
             try: s.recv(1)
             except ConnectionResetError: print('reset')
             """)) {
