@@ -5,6 +5,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_PATH;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -143,13 +144,16 @@ public record FileVersions(
         BiConsumer<Change, String> note = (change, path) ->
                 paths.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
         for (Version file : files) {
+            Optional<Change> change =
+                    changeOf(file, FileStatus.lookUp(agent, file.path).filter(now -> now.type() == S_IFREG));
+            // The fingerprint covers only both ends of an image. A write in between shows in the time.
             if (!file.fingerprint.isEmpty()
                     && !file.hasCopy
-                    && !file.fingerprint.equals(fingerprintOf(agent, file.path))) {
-                note.accept(Change.OTHER_IMAGE, file.path);
+                    && (change.isPresent() || !file.fingerprint.equals(fingerprintOf(agent, file.path)))) {
+                note.accept(
+                        Change.OTHER_IMAGE, file.path + " (of " + Instant.EPOCH.plusNanos(file.modifiedNanos) + ")");
             }
-            changeOf(file, FileStatus.lookUp(agent, file.path).filter(now -> now.type() == S_IFREG))
-                    .ifPresent(change -> note.accept(change, file.path));
+            change.ifPresent(found -> note.accept(found, file.path));
         }
         for (Directory directory : directories) {
             FileStatus now = FileStatus.lookUp(agent, directory.path + "/").orElse(null);

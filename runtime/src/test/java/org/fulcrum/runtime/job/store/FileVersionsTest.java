@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.platform.JobUser;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,9 +41,7 @@ class FileVersionsTest {
             """)
     void changeIsRefusedUnlessTheJobCanBearIt(String name, String change, String expected, @TempDir Path base)
             throws IOException, InterruptedException {
-        Agent.Programs programs =
-                Agent.Programs.unpack(Path.of("target", "file-versions").toAbsolutePath());
-        try (UserAgent agent = new UserAgent(Agent.start(programs), new JobUser(0, 0, List.of()), 0)) {
+        try (UserAgent agent = startAgent()) {
             String path = base.resolve(name).toString();
             run(base, FILES);
             FileVersions stored = FileVersions.of(
@@ -59,6 +59,30 @@ class FileVersionsTest {
             }
             assertTrue(reasons.stream().allMatch(reason -> reason.text().contains(path)), reasons::toString);
         }
+    }
+
+    @Test
+    void imageWithAChangeInItsMiddleIsRefusedEvenWithForce(@TempDir Path base)
+            throws IOException, InterruptedException {
+        try (UserAgent agent = startAgent()) {
+            run(base, "truncate -s 1M image; touch -d 2020-01-01T00:00:00Z image");
+            FileVersions stored = FileVersions.of(
+                    agent, List.of(new FileVersions.Use(base.resolve("image").toString(), false, false, false, true)));
+            assertEquals(List.of(), stored.check(agent, true, _ -> false));
+            run(base, "printf x | dd of=image bs=512K seek=1 conv=notrunc status=none");
+
+            String refusal = assertThrows(JobRefused.class, () -> stored.check(agent, true, _ -> false))
+                    .reason()
+                    .text();
+
+            assertTrue(refusal.contains("image (of 2020-01-01T00:00:00Z)"), refusal);
+        }
+    }
+
+    private static UserAgent startAgent() throws IOException {
+        Agent.Programs programs =
+                Agent.Programs.unpack(Path.of("target", "file-versions").toAbsolutePath());
+        return new UserAgent(Agent.start(programs), new JobUser(0, 0, List.of()), 0);
     }
 
     private static void run(Path directory, String script) throws IOException, InterruptedException {
