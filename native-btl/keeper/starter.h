@@ -6,8 +6,8 @@
 
 /*
  * Turns an agent into the replacement. Both pids are its children. `server` is killed at the end, unless it is 0.
- * `descriptors` become the standard streams, the image and the session directory; a negative one stays closed. The last
- * two only wait for the next migration.
+ * `descriptors` become the standard streams, the image, the session directory and the files with locks; a negative one
+ * stays closed. The image and the session only wait for the next migration.
  */
 __attribute__((noreturn)) void starter_replace(pid_t program, pid_t server, const int *descriptors, int count);
 

@@ -23,6 +23,7 @@ import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the containers of a job (docs/users/containers.md). */
 public final class Containers {
@@ -32,6 +33,7 @@ public final class Containers {
     private final Map<Integer, Found> byPid = new HashMap<>();
     private final Map<Integer, RunningStarter> starters = new LinkedHashMap<>();
     private final Set<Integer> starterPids = new HashSet<>();
+    private @Nullable MountTable jobMounts;
 
     /**
      * A container, with the pid of its first process on this node. {@link Container} describes the other fields.
@@ -87,7 +89,7 @@ public final class Containers {
     private Optional<RunningStarter> running(int pid) throws JobRefused {
         List<Integer> children = ProcFs.children(pid);
         try {
-            return RunningStarter.of(pid, scope.mountModel());
+            return RunningStarter.of(pid, jobMounts());
         } catch (JobRefused e) {
             if (children.equals(ProcFs.children(pid))) {
                 throw e;
@@ -96,6 +98,13 @@ public final class Containers {
         } catch (IOException ending) {
             return Optional.empty();
         }
+    }
+
+    private MountTable jobMounts() throws IOException {
+        if (jobMounts == null) {
+            jobMounts = MountTable.of(scope.mountModel());
+        }
+        return jobMounts;
     }
 
     /** Adds a process of the job. Parents must come first. */
@@ -150,7 +159,7 @@ public final class Containers {
                 "has entered it from outside");
         Optional<Found> known = sharing("ns/mnt", pid, all, Found::firstPid);
         if (known.isPresent()) {
-            return known;
+            return Optional.of(enterAgain(known.get()));
         }
         if (!hasOwnUsers) {
             findings.warn(
@@ -164,8 +173,8 @@ public final class Containers {
                 hasOwnUsers ? innerId(pid, "uid_map") : scope.user().uid(),
                 hasOwnUsers ? innerId(pid, "gid_map") : scope.user().gid(),
                 new MountPlan(
-                        MountLine.tableOf(pid),
-                        MountLine.tableOf(scope.mountModel()),
+                        MountTable.of(pid),
+                        jobMounts(),
                         starter.flatMap(RunningStarter::session).map(RunningStarter.Session::device)),
                 starter,
                 hasOwnUsers,
@@ -174,6 +183,29 @@ public final class Containers {
                         .orElse(0),
                 hasOwnIpc(pid)));
         return Optional.of(all.getLast());
+    }
+
+    /**
+     * Notes that a further process with an outside parent joins the namespaces of a container. Release 0.3 would create
+     * that process outside of the container, and refuses an image with this note.
+     */
+    private Found enterAgain(Found known) {
+        if (known.userNamespaceOf != 0) {
+            return known;
+        }
+        Found joined = new Found(
+                known.firstPid,
+                known.members,
+                known.uid,
+                known.gid,
+                known.plan,
+                known.starter,
+                known.hasOwnUsers,
+                known.members.getFirst().pid(),
+                known.hasOwnIpc);
+        all.set(all.indexOf(known), joined);
+        byPid.replaceAll((_, container) -> container.firstPid == known.firstPid ? joined : container);
+        return joined;
     }
 
     private boolean hasOwnIpc(int pid) throws IOException {

@@ -17,13 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.PlainText;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 
 /** Reads how an image file is served, and checks whether a node can serve it again. */
@@ -37,15 +36,16 @@ public final class ImageServers {
     private static final int SUPERBLOCK_BYTES = 96;
     private static final int SEARCHED_BYTES = 64 << 10;
 
-    /** The kernel reports the time of its boot only in whole seconds. */
-    private static final long START_TOLERANCE_MILLIS = 1_000;
+    /** The kernel reports the time of its boot only in whole seconds, and a file server has its own clock. */
+    private static final long START_TOLERANCE_MILLIS = 2_000;
 
     private ImageServers() {}
 
     /**
      * Describes the server of a container. {@code image} is a descriptor of the runtime that the job's user has opened.
      */
-    public static ContainerImage.Server describe(RunningStarter starter, int image, String path) throws IOException {
+    public static ContainerImage.Server describe(RunningStarter starter, int image, String path, String fingerprint)
+            throws IOException {
         Optional<Integer> server = starter.servers().stream().findFirst();
         List<String> options = List.of(
                 server.flatMap(pid -> ProcFs.text(pid, "cmdline")).orElse("").split("[\0,]", -1));
@@ -61,9 +61,12 @@ public final class ImageServers {
                 .orElse(0L);
         String superblock =
                 new String(ImageFingerprint.read(image, offset, SUPERBLOCK_BYTES), StandardCharsets.ISO_8859_1);
+        FileStatus status = FileStatus.of(image);
         boolean isUnchanged = server.isPresent()
-                ? hasInHeap(server.get(), superblock) || isOlder(image, server.get(), 0)
-                : isOlder(image, starter.pid(), START_TOLERANCE_MILLIS);
+                ? isBeforeStart(status.changedNanos(), server.get(), 0)
+                        || isBeforeStart(status.modifiedNanos(), server.get(), START_TOLERANCE_MILLIS)
+                                && hasInHeap(server.get(), superblock)
+                : isBeforeStart(status.changedNanos(), starter.pid(), START_TOLERANCE_MILLIS);
         if (!superblock.startsWith("hsqs") || !isUnchanged) {
             throw RunningStarter.refusal(
                     starter.pid(),
@@ -82,31 +85,27 @@ public final class ImageServers {
                         .map(option -> "," + option)
                         .collect(Collectors.joining()),
                 offset,
-                ImageFingerprint.of(image),
+                fingerprint,
                 server.map(ProcFs::environment).orElse(Map.of()).getOrDefault("LD_LIBRARY_PATH", ""));
     }
 
-    private static boolean isOlder(int image, int pid, long toleranceMillis) {
-        long changedMillis = TimeUnit.NANOSECONDS.toMillis(FileStatus.of(image).changedNanos());
+    private static boolean isBeforeStart(long nanos, int pid, long toleranceMillis) {
         return ProcessHandle.of(pid)
                 .flatMap(process -> process.info().startInstant())
-                .filter(start -> changedMillis <= start.toEpochMilli() + toleranceMillis)
+                .filter(start -> TimeUnit.NANOSECONDS.toMillis(nanos) <= start.toEpochMilli() + toleranceMillis)
                 .isPresent();
     }
 
     /**
-     * squashfuse keeps the superblock that it has read at its start. So a touched or renamed image counts as unchanged.
+     * squashfuse keeps the superblock that it has read at its start. It tells a renamed image from another build that
+     * was copied with its time.
      */
     private static boolean hasInHeap(int server, String superblock) throws IOException {
-        try (DescriptorPool pool = new DescriptorPool()) {
-            int memory = pool.add(Descriptors.openForReading("/proc/" + server + "/mem"));
-            return ProcFs.mappings(server).stream()
-                    .filter(area -> area.path().equals("[heap]"))
-                    .anyMatch(heap -> new String(
-                                    ImageFingerprint.read(memory, heap.start(), SEARCHED_BYTES),
-                                    StandardCharsets.ISO_8859_1)
-                            .contains(superblock));
-        }
+        return ProcFs.mappings(server).stream()
+                .filter(area -> area.path().equals("[heap]"))
+                .map(heap -> new RemoteMemory()
+                        .read(server, heap.start(), (int) Math.min(SEARCHED_BYTES, heap.end() - heap.start())))
+                .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(superblock));
     }
 
     /** Returns the program of the old home if this node has it too, or else a usual one. */

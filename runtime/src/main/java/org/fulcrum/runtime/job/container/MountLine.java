@@ -5,28 +5,17 @@ import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_RDONLY;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /** A line of /proc/PID/mountinfo. The path of a root directory is empty. */
 record MountLine(int id, int parent, String device, String root, String point, int flags, String type, String options) {
     private static final Map<String, Integer> FLAGS =
             Map.of("ro", MS_RDONLY, "nosuid", MS_NOSUID, "nodev", MS_NODEV, "noexec", MS_NOEXEC);
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
-
-    static String tableOf(int pid) throws IOException {
-        return new String(ProcFs.bytes(pid, "mountinfo"), StandardCharsets.ISO_8859_1);
-    }
-
-    static List<MountLine> allOf(int pid) throws IOException {
-        return tableOf(pid).lines().map(MountLine::parse).toList();
-    }
 
     static MountLine parse(String text) {
         List<String> words = List.of(text.split(" ", -1));

@@ -35,16 +35,16 @@ public final class MountPlan {
     private final Map<String, Container.Mount> ownByDevice = new HashMap<>();
 
     /**
-     * Compares two texts of /proc/PID/mountinfo.
+     * Compares the mounts of a container with those of its job.
      *
      * @param sessionDevice the device of Apptainer's session directory, such as {@code 0:45}
      * @throws IllegalArgumentException if the job's user could not make a mount again
      */
-    public MountPlan(String ofContainer, String ofJob, Optional<String> sessionDevice) {
+    MountPlan(MountTable ofContainer, MountTable ofJob, Optional<String> sessionDevice) {
         this.sessionDevice = sessionDevice;
-        outer = visible(ofJob);
-        outerDevices = ofJob.lines().map(line -> MountLine.parse(line).device()).collect(Collectors.toSet());
-        List<MountLine> inner = visible(ofContainer);
+        outer = ofJob.visible();
+        outerDevices = ofJob.devices();
+        List<MountLine> inner = ofContainer.visible();
         List<String> strays =
                 inner.stream().filter(this::isStray).map(MountLine::point).toList();
         inner.stream()
@@ -73,34 +73,6 @@ public final class MountPlan {
                 .map(MountLine::point)
                 .toList()
                 .reversed();
-    }
-
-    /** Returns the mounts that no other mount covers, parents first. */
-    private static List<MountLine> visible(String table) {
-        List<MountLine> all = table.lines().map(MountLine::parse).toList();
-        List<MountLine> visible = new ArrayList<>();
-        addVisible(
-                all.stream()
-                        .filter(line -> line.point().isEmpty())
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException("its root directory is no mount")),
-                all.stream()
-                        .filter(line -> line.id() != line.parent())
-                        .collect(Collectors.groupingBy(MountLine::parent)),
-                visible);
-        return visible;
-    }
-
-    private static void addVisible(
-            MountLine mount, Map<Integer, List<MountLine>> childrenById, List<MountLine> visible) {
-        List<MountLine> children = childrenById.getOrDefault(mount.id(), List.of());
-        if (children.stream().noneMatch(child -> child.point().equals(mount.point()))) {
-            visible.add(mount);
-        }
-        children.stream()
-                .filter(child ->
-                        children.stream().noneMatch(other -> child.point().startsWith(other.point() + "/")))
-                .forEach(child -> addVisible(child, childrenById, visible));
     }
 
     private static boolean isIn(String path, String directory) {

@@ -61,9 +61,10 @@ public record NewImage(ContainerImage image, Agent first) {
      * @param server an agent of the job's user, which becomes the server
      * @param file a descriptor of the runtime for reading the image
      */
-    public void mountFile(Container container, Agent server, int file) throws JobRefused {
+    public void mountFile(Container container, Agent server, int file, ImageFingerprint.Cache fingerprints)
+            throws JobRefused {
         ContainerImage.Server wanted = image.server().getFirst();
-        if (!wanted.fingerprint().equals(ImageFingerprint.of(file))) {
+        if (!wanted.fingerprint().equals(fingerprints.of(image.file(), file))) {
             throw changed(FileCalls.link(RUNTIME, "/proc/self/fd/" + file));
         }
         String program = ImageServers.program(server, wanted.program())

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
@@ -28,6 +27,9 @@ import org.fulcrum.runtime.linux.sys.KernelFiles;
  * @param session empty if the program has joined the container of another starter, as with {@code --sharens}
  */
 public record RunningStarter(int pid, int program, List<Integer> servers, Optional<Session> session) {
+    /** The number of standard streams. */
+    public static final int STREAMS = 3;
+
     /** The descriptors of a replacement. native-btl/keeper/starter.h has the same order. */
     private static final int IMAGE_DESCRIPTOR = 3;
 
@@ -41,8 +43,8 @@ public record RunningStarter(int pid, int program, List<Integer> servers, Option
      */
     public record Session(String device, Optional<String> place, Holder image, Optional<Path> loop) {}
 
-    /** Returns empty if the container is just starting or ending. {@code jobPid} has the mounts of the job. */
-    static Optional<RunningStarter> of(int pid, int jobPid) throws IOException {
+    /** Returns empty if the container is just starting or ending. */
+    static Optional<RunningStarter> of(int pid, MountTable ofJob) throws IOException {
         if (ProcFs.text(pid, "cmdline").orElse("").startsWith("Apptainer instance")) {
             throw refusal(pid, "runs an instance");
         }
@@ -70,7 +72,7 @@ public record RunningStarter(int pid, int program, List<Integer> servers, Option
                 servers,
                 ApptainerProcesses.isReplacement(pid)
                         ? sessionOfReplacement(pid)
-                        : sessionOfOriginal(pid, servers, jobPid)));
+                        : sessionOfOriginal(pid, servers, ofJob)));
     }
 
     private static Optional<Session> sessionOfReplacement(int pid) {
@@ -83,11 +85,10 @@ public record RunningStarter(int pid, int program, List<Integer> servers, Option
                         Optional.empty()));
     }
 
-    private static Optional<Session> sessionOfOriginal(int pid, List<Integer> servers, int jobPid) throws IOException {
-        Set<String> outer =
-                MountLine.allOf(jobPid).stream().map(MountLine::device).collect(Collectors.toSet());
-        List<MountLine> own = MountLine.allOf(pid).stream()
-                .filter(line -> !outer.contains(line.device()))
+    private static Optional<Session> sessionOfOriginal(int pid, List<Integer> servers, MountTable ofJob)
+            throws IOException {
+        List<MountLine> own = MountTable.of(pid).all().stream()
+                .filter(line -> !ofJob.devices().contains(line.device()))
                 .toList();
         MountLine session = own.stream()
                 .filter(line -> line.point().endsWith("/mnt/session"))
@@ -118,6 +119,14 @@ public record RunningStarter(int pid, int program, List<Integer> servers, Option
                                         FileStatus.ofTarget(holder.path()).map(FileStatus::key)))
                 .findFirst()
                 .orElseThrow(() -> refusal(pid, "has an image that is neither a SquashFS nor a directory"));
+    }
+
+    /**
+     * Returns whether the replacement of a starter gets one of its descriptors. A lock lasts until the last descriptor
+     * of its open file is closed.
+     */
+    public static boolean keeps(Holder ofStarter) {
+        return ofStarter.number() < STREAMS || !ofStarter.info("lock").isEmpty();
     }
 
     /** Lets an agent that has the starter's mounts enter the session directory. */

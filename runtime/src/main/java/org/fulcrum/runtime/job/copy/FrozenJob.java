@@ -252,9 +252,7 @@ public final class FrozenJob {
                 inventory.openFiles(),
                 scope.scratchDirectories(),
                 found.scratch(),
-                found.containers().stream()
-                        .map(container -> container.describe(inventory.files(), found.files()))
-                        .toList(),
+                found.describeContainers(),
                 found.systemV().all(),
                 relays,
                 scope.outputName(),

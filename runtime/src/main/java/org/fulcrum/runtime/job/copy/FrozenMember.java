@@ -13,6 +13,7 @@ import org.fulcrum.runtime.capture.CaptureSequence;
 import org.fulcrum.runtime.capture.StoppedProcess;
 import org.fulcrum.runtime.job.container.RunningStarter;
 import org.fulcrum.runtime.job.examination.JobInventory;
+import org.fulcrum.runtime.job.family.HelperSettings;
 import org.fulcrum.runtime.job.family.MemberSettings;
 import org.fulcrum.runtime.job.family.MemberSettingsCalls;
 import org.fulcrum.runtime.job.holding.MemberFiles;
@@ -144,7 +145,8 @@ public final class FrozenMember implements ImageWriter.Member {
                 found.session().isPresent(),
                 inventory.filesOf(pid),
                 signals,
-                frozen.call(MemberSettingsCalls::parentDeathSignal));
+                frozen.call(MemberSettingsCalls::parentDeathSignal),
+                frozen.call(HelperSettings::read));
     }
 
     /** No deputy stays behind, so all timers and pending signals travel. */

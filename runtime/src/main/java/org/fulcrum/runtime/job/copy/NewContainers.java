@@ -17,8 +17,10 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.ContainerImage;
+import org.fulcrum.runtime.job.container.ImageFingerprint;
 import org.fulcrum.runtime.job.container.NewContainer;
 import org.fulcrum.runtime.job.container.NewImage;
+import org.fulcrum.runtime.job.container.RunningStarter;
 import org.fulcrum.runtime.job.holding.HoldingBuilder;
 import org.fulcrum.runtime.job.holding.MemberFiles;
 import org.fulcrum.runtime.job.image.JobImage;
@@ -30,13 +32,12 @@ import org.fulcrum.runtime.linux.agent.UserAgent;
 
 /** Gives the containers of a new job their mounts, their FUSE servers and the replacements of their starters. */
 final class NewContainers {
-    private static final int STREAMS = 3;
-
     private final NewFamily family;
     private final JobImage image;
     private final DescriptorPool pool;
     private final Map<Integer, Map<String, Integer>> sourcesByFirstPid = new HashMap<>();
     private final Map<Integer, Mounted> imagesByFirstPid = new HashMap<>();
+    private final ImageFingerprint.Cache fingerprints = new ImageFingerprint.Cache();
 
     /** Descriptors of the runtime, and the server's pid in the job; 0 without a server. */
     private record Mounted(int file, int session, int serverPid) {}
@@ -67,14 +68,13 @@ final class NewContainers {
             created.mountSandbox(tree);
             return mounted;
         }
-        int starter = startersOf(container)
+        JobImage.Starter starter = startersOf(container)
                 .filter(JobImage.Starter::servesImage)
                 .findFirst()
-                .orElseThrow()
-                .pid();
+                .orElseThrow();
         try (Agent server = family.startServer(starter)) {
             Mounted mounted = new Mounted(file, pool.add(created.mountSession()), (int) server.call(Nr.GETPID));
-            created.mountFile(container, server, file);
+            created.mountFile(container, server, file, fingerprints);
             return mounted;
         }
     }
@@ -108,12 +108,17 @@ final class NewContainers {
             for (JobImage.Starter starter : starters) {
                 Optional<Mounted> own = Optional.ofNullable(imagesByFirstPid.get(container.firstPid()))
                         .filter(_ -> starter.servesImage());
-                List<Integer> descriptors = new ArrayList<>(Collections.nCopies(STREAMS, -1));
-                starter.files()
-                        .descriptors()
-                        .forEach(stream -> descriptors.set(stream.number(), openFiles.applyAsInt(stream)));
-                own.ifPresent(mounted -> descriptors.addAll(List.of(mounted.file, mounted.session)));
-                Agent agent = family.prepareHelper(starter.pid());
+                List<Integer> descriptors = new ArrayList<>(Collections.nCopies(RunningStarter.STREAMS, -1));
+                descriptors.add(own.map(Mounted::file).orElse(-1));
+                descriptors.add(own.map(Mounted::session).orElse(-1));
+                for (MemberFiles.Descriptor kept : starter.files().descriptors()) {
+                    if (kept.number() < RunningStarter.STREAMS) {
+                        descriptors.set(kept.number(), openFiles.applyAsInt(kept));
+                    } else {
+                        descriptors.add(openFiles.applyAsInt(kept));
+                    }
+                }
+                Agent agent = family.prepareHelper(starter.pid(), starter.settings());
                 agent.require("PR_SET_PDEATHSIG", Nr.PRCTL, PR_SET_PDEATHSIG, starter.parentDeathSignal());
                 starter.signals().forEach(signal -> agent.call(Nr.KILL, starter.pid(), signal));
                 agent.replaceStarter(

@@ -39,6 +39,7 @@ import org.fulcrum.runtime.job.container.ServerPause;
 import org.fulcrum.runtime.job.family.CarriedPages;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.job.family.HelperSettings;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberSettingsCalls;
 import org.fulcrum.runtime.job.family.NewSessions;
@@ -307,18 +308,18 @@ public final class NewFamily implements AutoCloseable {
     /**
      * Creates an agent of the user below a starter. As under Apptainer, signals to the job's process group spare it.
      */
-    Agent startServer(int starter) {
+    Agent startServer(JobImage.Starter starter) {
         int pid = sparePid();
-        agents.put(pid, agent(starter).fork(0, pid, SIGCHLD));
+        agents.put(pid, agent(starter.pid()).fork(0, pid, SIGCHLD));
         servers.add(ProcessId.of(agent(pid).localPid()));
         agent(pid).require("setpgid", Nr.SETPGID, 0, 0);
-        return prepareHelper(pid);
+        return prepareHelper(pid, starter.settings());
     }
 
     /** Returns the agent for a starter or a server, with the rights of the user. */
-    Agent prepareHelper(int pid) {
+    Agent prepareHelper(int pid, HelperSettings settings) {
         Agent agent = agent(pid);
-        agent.call(Nr.SETPRIORITY, 0, 0, 0); // the runtime has a higher priority
+        settings.applyTo(agent);
         agent.become(user);
         agent.require("PR_SET_NO_NEW_PRIVS", Nr.PRCTL, PR_SET_NO_NEW_PRIVS, 1);
         return agent;
@@ -328,12 +329,12 @@ public final class NewFamily implements AutoCloseable {
     void createThreads(int pid, TracedProcess process, List<Integer> tids) {
         Optional<Container> container = containerOf(pid);
         if (container.isEmpty() || tids.isEmpty()) {
-            tids.forEach(tid -> ThreadRebuild.create(process, List.of(tid)));
+            ThreadRebuild.create(process, tids);
             return;
         }
         synchronized (this) { // each thread of a container gets the next free id of the job
             if (container.get().hasOwnPids()) {
-                tids.forEach(tid -> ThreadRebuild.create(process, List.of(tid)));
+                ThreadRebuild.create(process, tids);
                 return;
             }
             try (ServerPause _ = new ServerPause(servers)) {

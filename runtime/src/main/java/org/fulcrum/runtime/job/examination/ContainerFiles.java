@@ -5,8 +5,6 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
@@ -26,7 +24,6 @@ public final class ContainerFiles implements AutoCloseable {
     private final Containers.Found found;
     private final UserAgent agent;
     private final ScratchListing listing;
-    private int userNamespaceOf;
     private Optional<SessionFiles> session = Optional.empty();
 
     ContainerFiles(Agent root, JobUser user, Containers.Found found) {
@@ -37,15 +34,6 @@ public final class ContainerFiles implements AutoCloseable {
 
     /** Lists the files, and adds the findings to the inventory. Must be called first. */
     void read(Agent root, JobInventory inventory) throws IOException {
-        Set<Integer> pids = found.members().stream().map(Container.Member::pid).collect(Collectors.toSet());
-        long entered = inventory.family().stream()
-                .filter(process -> pids.contains(process.pid()) && !pids.contains(process.parent()))
-                .count();
-        // Release 0.3 would create a further process with an outside parent outside of the container. This field makes
-        // it refuse.
-        userNamespaceOf = found.userNamespaceOf() == 0 && entered > 1
-                ? found.members().getFirst().pid()
-                : found.userNamespaceOf();
         if (found.hasOwnUsers()) {
             NodeTies.checkNamespaceLimit(root, agent.user(), found.firstPid(), inventory.findings());
         }
@@ -61,7 +49,7 @@ public final class ContainerFiles implements AutoCloseable {
                 .flatMap(starter ->
                         inventory.imageOf(starter).map(image -> new SessionFiles(root, agent.user(), starter, image)));
         if (session.isPresent()) {
-            session.get().read();
+            session.get().read(inventory.fingerprints());
             // No cache has this name. So a silent server fails the examination, and not the freeze.
             agent.call(Nr.ACCESS, "/.fulcrum-" + System.nanoTime(), 0);
         }
@@ -80,10 +68,6 @@ public final class ContainerFiles implements AutoCloseable {
 
     public Optional<SessionFiles> session() {
         return session;
-    }
-
-    boolean needsImageAdditions() {
-        return session.isPresent() || found.hasOwnIpc() || userNamespaceOf != 0;
     }
 
     long usedBytes() {
@@ -143,7 +127,7 @@ public final class ContainerFiles implements AutoCloseable {
                 entries(),
                 files,
                 session.stream().map(own -> own.describe(found.plan(), inImage)).toList(),
-                userNamespaceOf,
+                found.userNamespaceOf(),
                 found.hasOwnIpc());
     }
 

@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.ContainerImage;
-import org.fulcrum.runtime.job.holding.BrokenConnection;
-import org.fulcrum.runtime.job.holding.DatagramClient;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.ipc.SystemVObjects;
@@ -52,12 +51,11 @@ public record Examination(
                         .sum();
     }
 
-    /** Returns whether the image of the job may have parts that release 0.3 cannot read. */
-    public boolean needsImageAdditions() {
-        return containers.stream().anyMatch(ContainerFiles::needsImageAdditions)
-                || inventory.openFiles().stream()
-                        .anyMatch(file ->
-                                file.content() instanceof BrokenConnection || file.content() instanceof DatagramClient);
+    /** Returns the containers as the image describes them. */
+    public List<Container> describeContainers() {
+        return containers.stream()
+                .map(container -> container.describe(inventory.files(), files))
+                .toList();
     }
 
     /** Returns the programs that serve the images of containers. */

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.Containers;
+import org.fulcrum.runtime.job.container.ImageFingerprint;
 import org.fulcrum.runtime.job.container.RunningStarter;
 import org.fulcrum.runtime.job.family.FamilyPlan;
 import org.fulcrum.runtime.job.family.Kinship;
@@ -69,6 +70,7 @@ public final class JobInventory implements AutoCloseable {
     private final Containers containers;
     private final Map<Integer, Integer> pidsInJob = new HashMap<>();
     private final Map<Integer, UsedFile> imagesByStarter = new HashMap<>();
+    private final ImageFingerprint.Cache fingerprints = new ImageFingerprint.Cache();
     private int namespaceLevel;
     private final DescriptorPool pool = new DescriptorPool();
     private final JobFindings findings = new JobFindings();
@@ -110,12 +112,7 @@ public final class JobInventory implements AutoCloseable {
                 - 1;
         Set<Integer> examined = containers.findStarters(members);
         forEach(examined, this::readProcess);
-        MemberWorkers.map(
-                        tables.keySet().stream()
-                                .filter(pid -> !containers.isStarter(pid))
-                                .toList(),
-                        this::checkRights)
-                .forEach(findings::addAll);
+        MemberWorkers.map(List.copyOf(tables.keySet()), this::checkRights).forEach(findings::addAll);
         try {
             List<FamilyPlan.Birth> unusedPlan = FamilyPlan.of(family, PidNamespace.innerId(scope.firstPid()));
         } catch (IllegalArgumentException e) {
@@ -153,10 +150,11 @@ public final class JobInventory implements AutoCloseable {
         files = used.all();
         attachments = used.attachments();
         memberFiles.keySet().forEach(pid -> checkLocks(pid, outsiders));
+        starters().keySet().forEach(pid -> checkLocksOfStarter(pid, states.locksOf(pid)));
         IdentityChecks.checkStartTimes(this);
     }
 
-    /** A starter keeps only its standard streams. It has left its working directory, so that of its program counts. */
+    /** A starter has left its working directory, so that of its program counts. */
     private MemberFiles filesOfStarter(int pid, UsedFiles used) {
         Optional<RunningStarter> starter = Optional.ofNullable(starters().get(pid));
         starter.flatMap(RunningStarter::session)
@@ -165,6 +163,25 @@ public final class JobInventory implements AutoCloseable {
                 .index();
         return new MemberFiles(
                 directory, directory, tables.getOrDefault(pid, List.of()), List.of(), List.of(), List.of());
+    }
+
+    /** The replacement of a starter takes no locks. It only shares those that another process takes again. */
+    private void checkLocksOfStarter(int pid, List<FileLock> locks) {
+        for (FileLock lock : locks) {
+            Holder own = new Holder(pid, lock.descriptor());
+            boolean isShared = lock.kind() != FileLock.Kind.POSIX
+                    && descriptions.stream()
+                            .filter(file -> file.holders().contains(own))
+                            .flatMap(file -> file.holders().stream())
+                            .anyMatch(holder -> !containers.isStarter(holder.pid()));
+            if (!isShared) {
+                findings.block(
+                        Obstacle.DESCRIPTOR,
+                        pid,
+                        "only Apptainer has the lock on " + own.link()
+                                + ", which would be lost; wait for the end of the container");
+            }
+        }
     }
 
     /** A lock is free for a moment between the two homes. A process that has the file open may try to take it then. */
@@ -215,8 +232,19 @@ public final class JobInventory implements AutoCloseable {
     private JobFindings checkRights(int pid) {
         JobFindings found = new JobFindings();
         try {
-            MemberChecks.check(
-                    pid, containers.of(pid).map(Containers.Found::firstPid).orElse(scope.mountModel()), scope, found);
+            RunningStarter starter = starters().get(pid);
+            if (starter != null) {
+                MemberChecks.checkConfinement(pid, scope, found);
+                for (int server : starter.servers()) {
+                    MemberChecks.checkConfinement(server, scope, found);
+                }
+            } else if (!containers.isStarter(pid)) {
+                MemberChecks.check(
+                        pid,
+                        containers.of(pid).map(Containers.Found::firstPid).orElse(scope.mountModel()),
+                        scope,
+                        found);
+            }
         } catch (IOException | KernelException e) {
             found.blockUnreadable(pid, e);
         }
@@ -254,7 +282,7 @@ public final class JobInventory implements AutoCloseable {
         List<MemberFiles.Descriptor> table = new ArrayList<>();
         Set<Integer> ofDeputy = Set.copyOf(RuntimeSockets.of(pid));
         for (Holder holder : Holder.allOf(pid)) {
-            if (ofDeputy.contains(holder.number()) || containers.isStarter(pid) && holder.number() > 2) {
+            if (ofDeputy.contains(holder.number()) || containers.isStarter(pid) && !RunningStarter.keeps(holder)) {
                 continue;
             }
             List<Description> alike = descriptionsByLink.computeIfAbsent(holder.link(), _ -> new ArrayList<>());
@@ -295,6 +323,10 @@ public final class JobInventory implements AutoCloseable {
     /** Returns empty if the container has just ended. */
     Optional<UsedFile> imageOf(RunningStarter starter) {
         return Optional.ofNullable(imagesByStarter.get(starter.pid()));
+    }
+
+    ImageFingerprint.Cache fingerprints() {
+        return fingerprints;
     }
 
     /** Returns the pid by which the job knows a process. A container may know it by another one. */

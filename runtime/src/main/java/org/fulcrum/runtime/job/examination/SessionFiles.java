@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.job.container.ContainerImage;
+import org.fulcrum.runtime.job.container.ImageFingerprint;
 import org.fulcrum.runtime.job.container.ImageServers;
 import org.fulcrum.runtime.job.container.MountPlan;
 import org.fulcrum.runtime.job.container.RunningStarter;
@@ -37,7 +38,7 @@ public final class SessionFiles implements AutoCloseable {
     }
 
     /** Must be called first. */
-    void read() throws IOException {
+    void read(ImageFingerprint.Cache fingerprints) throws IOException {
         try (DescriptorPool pool = new DescriptorPool()) {
             int fd = pool.add(agent.tryReopen(image.fd(), O_RDONLY));
             if (fd < 0) {
@@ -48,7 +49,7 @@ public final class SessionFiles implements AutoCloseable {
             }
             server = image.status().type() == S_IFDIR
                     ? List.of()
-                    : List.of(ImageServers.describe(starter, fd, image.path()));
+                    : List.of(ImageServers.describe(starter, fd, image.path(), fingerprints.of(image.index(), fd)));
         }
         starter.enterSession(agent);
         Stream.of(ContainerImage.CONTENT, ContainerImage.ROOT, "/mountinfo").forEach(name -> listing.skip("." + name));

@@ -69,19 +69,13 @@ public final class MemberChecks {
     /** {@code firstOfContainer} is the scope's model of the mounts for a process outside all containers. */
     public static void check(int pid, int firstOfContainer, JobScope scope, JobFindings findings) throws IOException {
         JobUser user = scope.user();
-        String model = status(scope.model());
+        checkConfinement(pid, scope, findings);
         boolean hasOtherRights = Privileges.exceedOwner(pid, user.uid());
         for (int tid : ProcFs.threads(pid)) {
             String status = status(tid);
             hasOtherRights |= !numbers(status, "Uid").equals(Collections.nCopies(4, user.uid()))
                     || !numbers(status, "Gid").equals(Collections.nCopies(4, user.gid()))
                     || !numbers(status, "Groups").equals(user.groups());
-
-            if (RESTRICTIONS.stream()
-                    .anyMatch(key -> !numbers(status, key).equals(List.of(0))
-                            && !numbers(status, key).equals(numbers(model, key)))) {
-                findings.block(ObstacleKind.SECCOMP, pid, "the target node cannot apply its seccomp filter" + REMEDY);
-            }
             if (Kernel.call(Nr.KCMP, pid, tid, KCMP_FILES, 0) > 0 || Kernel.call(Nr.KCMP, pid, tid, KCMP_FS, 0) > 0) {
                 findings.block(Obstacle.PROCESS, pid, "a thread has descriptors or a directory of its own" + REMEDY);
             }
@@ -97,16 +91,31 @@ public final class MemberChecks {
                         "the target node cannot rebuild its root directory or its namespaces" + REMEDY);
             }
         }
+        int parent = ProcFs.parent(pid).orElse(0);
+        if (IntStream.of(KCMP_VM, KCMP_FILES, KCMP_FS)
+                .anyMatch(part -> Kernel.call(Nr.KCMP, pid, parent, part, 0) == 0)) {
+            findings.block(Obstacle.BUSY, pid, "it shares its memory or descriptors with its parent; try again");
+        }
+    }
+
+    /**
+     * Checks only seccomp filters and security labels. A new home replaces Apptainer's helpers, whatever their rights.
+     */
+    public static void checkConfinement(int pid, JobScope scope, JobFindings findings) throws IOException {
+        String model = status(scope.model());
+        for (int tid : ProcFs.threads(pid)) {
+            String status = ProcFs.text(tid, "status").orElse(model); // a server ends its idle threads
+            if (RESTRICTIONS.stream()
+                    .anyMatch(key -> !numbers(status, key).equals(List.of(0))
+                            && !numbers(status, key).equals(numbers(model, key)))) {
+                findings.block(ObstacleKind.SECCOMP, pid, "the target node cannot apply its seccomp filter" + REMEDY);
+            }
+        }
         String label = ProcFs.text(pid, "attr/current").orElse("");
         if (!isUnconfined(label)
                 && !label.equals(ProcFs.text(scope.model(), "attr/current").orElse(""))) {
             findings.block(
                     Obstacle.CONFINED, pid, "the target node cannot apply its label of SELinux or AppArmor" + REMEDY);
-        }
-        int parent = ProcFs.parent(pid).orElse(0);
-        if (IntStream.of(KCMP_VM, KCMP_FILES, KCMP_FS)
-                .anyMatch(part -> Kernel.call(Nr.KCMP, pid, parent, part, 0) == 0)) {
-            findings.block(Obstacle.BUSY, pid, "it shares its memory or descriptors with its parent; try again");
         }
     }
 }

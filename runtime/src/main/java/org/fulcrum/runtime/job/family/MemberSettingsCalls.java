@@ -61,7 +61,7 @@ public final class MemberSettingsCalls {
         return new MemberSettings(
                 Integer.parseInt(ProcFs.status(pid, "Umask").orElseThrow(), 8),
                 calls.call(Nr.PERSONALITY, CURRENT_PERSONALITY),
-                Integer.parseInt(ProcFs.text(pid, "oom_score_adj").orElseThrow().strip()),
+                oomAdjustment(pid),
                 calls.call(Nr.PRCTL, PR_GET_DUMPABLE) == 1,
                 option(calls, PR_GET_CHILD_SUBREAPER) != 0,
                 ResourceLimits.all(pid),
@@ -70,21 +70,32 @@ public final class MemberSettingsCalls {
                 process.threads().stream().map(tid -> readThread(process, tid)).toList());
     }
 
-    private static MemberSettings.OfThread readThread(TracedProcess process, int tid) {
-        boolean noNewPrivileges = ProcFs.statusMask(process.hostTid(tid), "NoNewPrivs") != 0;
+    static int oomAdjustment(int pid) {
+        return Integer.parseInt(ProcFs.text(pid, "oom_score_adj").orElseThrow().strip());
+    }
+
+    private static boolean hasNoNewPrivileges(TracedProcess process, int tid) {
+        return ProcFs.statusMask(process.hostTid(tid), "NoNewPrivs") != 0;
+    }
+
+    static void requireNoLandlockRules(TracedProcess process, int tid) {
         boolean hadCapabilities = !FileCalls.link(RUNTIME, "/proc/" + process.pid() + "/ns/user")
                 .equals(FileCalls.link(RUNTIME, "/proc/self/ns/user"));
-        if ((noNewPrivileges || hadCapabilities) && LandlockProbe.hasRules(process, tid)) {
+        if ((hasNoNewPrivileges(process, tid) || hadCapabilities) && LandlockProbe.hasRules(process, tid)) {
             throw new IllegalStateException(
                     "the target node cannot apply the Landlock rules of process " + process.pid());
         }
+    }
+
+    private static MemberSettings.OfThread readThread(TracedProcess process, int tid) {
+        requireNoLandlockRules(process, tid);
         String line = ProcFs.text(process.hostTid(tid), "comm").orElseThrow();
         return new MemberSettings.OfThread(
                 tid,
                 line.substring(0, line.length() - 1),
                 option(SystemCalls.in(process, tid), PR_GET_PDEATHSIG),
                 capabilitiesOf(process.hostTid(tid)),
-                noNewPrivileges);
+                hasNoNewPrivileges(process, tid));
     }
 
     /** Returns the signal that the first thread gets when its parent ends; 0 for none. */
@@ -107,9 +118,7 @@ public final class MemberSettingsCalls {
     /** Applies the settings that need capabilities. In a container, limits can no longer rise. */
     public static void prepare(Agent agent, MemberSettings settings) {
         agent.call(Nr.UMASK, settings.umask());
-        long adjustment = agent.call(Nr.OPEN, "/proc/self/oom_score_adj", O_WRONLY);
-        String value = Integer.toString(settings.oomAdjustment());
-        agent.call(Nr.WRITE, adjustment, value, value.length());
+        adjustOomScore(agent, settings.oomAdjustment());
         List<Long> own = ResourceLimits.all(agent.localPid());
         for (int resource = 0;
                 2 * resource < Math.min(own.size(), settings.limits().size());
@@ -124,6 +133,13 @@ public final class MemberSettingsCalls {
         long surplus = ProcFs.statusMask(agent.localPid(), "CapBnd") & ~settings.boundingCapabilities();
         BitSet.valueOf(new long[] {surplus}).stream()
                 .forEach(bit -> agent.require("PR_CAPBSET_DROP", Nr.PRCTL, PR_CAPBSET_DROP, bit));
+    }
+
+    static void adjustOomScore(Agent agent, int adjustment) {
+        long file = agent.call(Nr.OPEN, "/proc/self/oom_score_adj", O_WRONLY);
+        String value = Integer.toString(adjustment);
+        agent.call(Nr.WRITE, file, value, value.length());
+        agent.call(Nr.CLOSE, file);
     }
 
     /** Makes an agent of root a process of the user that can still choose thread ids. */

@@ -1,24 +1,24 @@
 package org.fulcrum.runtime.job.image;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import org.fulcrum.runtime.job.container.Container;
+import org.fulcrum.runtime.job.holding.OpenFile;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 
 /** What one release writes into images, and what it can read. Two nodes compare this before the freeze. */
 public final class ImageFormat {
-    /** The parts that release 0.4 has added. Only a job that has one of them needs a reader that knows them. */
-    private static final Set<String> ADDITIONS = Set.of(
-            "JobImage.starters",
-            "Container.image",
-            "Container.userNamespaceOf",
-            "Container.hasOwnIpc",
-            "MQUEUE",
-            "SESSION",
-            "BrokenConnection",
-            "DatagramClient");
+    /** The paths of the fields of {@link JobImage} whose values are known before the freeze. */
+    private static final String OPEN_FILES = "/5";
+
+    private static final String CONTAINERS = "/8";
+
+    /** Only a container with an image has starters. */
+    private static final String STARTERS = "/16";
 
     /** The format of this release. */
     public static final ImageFormat CURRENT = new ImageFormat(JobImage.class);
@@ -37,15 +37,27 @@ public final class ImageFormat {
         return known;
     }
 
-    /** Returns the name of the first required part of this format that another reader does not know. */
-    public Optional<String> missingIn(List<String> knownToReader, boolean needsAdditions) {
-        List<String> unneeded = required.keySet().stream()
-                .filter(path -> !needsAdditions && ADDITIONS.contains(required.get(path)))
-                .toList();
+    /**
+     * Returns the name of the first required part of a job's image that another reader does not know. Of the open files
+     * and the containers, only the parts that these values use count.
+     */
+    public Optional<String> missingIn(
+            List<String> knownToReader, List<OpenFile> openFiles, List<Container> containers) {
         Set<String> words = Set.copyOf(knownToReader);
+        if (words.containsAll(required.keySet())) {
+            return Optional.empty();
+        }
+        Set<String> used = new HashSet<>();
+        NumberedCodec.addUsedPaths(openFiles, OPEN_FILES, used);
+        NumberedCodec.addUsedPaths(containers, CONTAINERS, used);
+        boolean hasStarters =
+                containers.stream().anyMatch(container -> !container.image().isEmpty());
+        List<String> skippable =
+                hasStarters ? List.of(OPEN_FILES, CONTAINERS) : List.of(OPEN_FILES, CONTAINERS, STARTERS);
         return required.entrySet().stream()
-                .filter(word -> !words.contains(word.getKey())
-                        && unneeded.stream().noneMatch(path -> FileCalls.isIn(word.getKey(), path)))
+                .filter(word -> !words.contains(word.getKey()))
+                .filter(word -> used.contains(word.getKey())
+                        || skippable.stream().noneMatch(field -> FileCalls.isIn(word.getKey(), field)))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.container.Container;
+import org.fulcrum.runtime.job.family.HelperSettings;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberSettings;
 import org.fulcrum.runtime.job.holding.JobFile;
@@ -54,7 +55,7 @@ public record JobImage(
      *
      * @param program its child in a container
      * @param servesImage whether it has the image of that container; other starters may share it
-     * @param files only the standard streams and the directory count
+     * @param files only the directory, the standard streams and the descriptors with locks count
      * @param signals the numbers of its pending signals
      */
     public record Starter(
@@ -63,7 +64,8 @@ public record JobImage(
             @Numbered(3) boolean servesImage,
             @Numbered(4) MemberFiles files,
             @Numbered(5) List<Integer> signals,
-            @Numbered(6) int parentDeathSignal) {}
+            @Numbered(6) int parentDeathSignal,
+            @Numbered(7) HelperSettings settings) {}
 
     /**
      * A living process.

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.platform.Numbered;
@@ -52,7 +53,11 @@ public final class NumberedCodec {
     };
 
     /** A field, and its place in the constructor. */
-    private record Part(int index, Numbered mark, Type type, Method accessor) {}
+    private record Part(int index, Numbered mark, Type type, Method accessor) {
+        boolean isWritten(Object value) {
+            return !Objects.deepEquals(value, EMPTY_VALUES.get(accessor.getReturnType()));
+        }
+    }
 
     private record Layout(Constructor<?> constructor, Map<Integer, Part> partsByNumber) {
         static Layout of(Class<?> type) {
@@ -116,7 +121,7 @@ public final class NumberedCodec {
     private static void writeFields(Output out, Object record) throws ReflectiveOperationException {
         for (Part part : LAYOUTS.get(record.getClass()).partsByNumber.values()) {
             Object value = part.accessor.invoke(record);
-            if (!Objects.deepEquals(value, EMPTY_VALUES.get(part.accessor.getReturnType()))) {
+            if (part.isWritten(value)) {
                 out.writeVarInt(part.mark.value() << 1 | (part.mark.optional() ? 1 : 0), true);
                 writeSized(out, bytesOf(part.type, value));
             }
@@ -252,6 +257,38 @@ public final class NumberedCodec {
                     addWords(part.type, path + "/" + number, withOptional, words);
                 }
             });
+        }
+    }
+
+    /** Adds the keys of the {@link #vocabulary} that the bytes of a list use, if its field has this path. */
+    static void addUsedPaths(List<? extends Record> values, String path, Set<String> paths) {
+        try {
+            for (Record value : values) {
+                addUsedPaths(value.getClass(), value, path, paths);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("cannot read the field " + path, e);
+        }
+    }
+
+    private static void addUsedPaths(Type type, Object value, String path, Set<String> paths)
+            throws ReflectiveOperationException {
+        paths.add(path);
+        if (value instanceof Enum<?> constant) {
+            paths.add(path + "/" + constant.name());
+        } else if (value instanceof List<?> list) {
+            for (Object element : list) {
+                addUsedPaths(elementOf(type), element, path, paths);
+            }
+        } else if (value instanceof Record) {
+            String own = ((Class<?>) type).isInterface() ? path + "/" + numberOf(value.getClass()) : path;
+            paths.add(own);
+            for (Part part : LAYOUTS.get(value.getClass()).partsByNumber.values()) {
+                Object field = part.accessor.invoke(value);
+                if (part.isWritten(field)) {
+                    addUsedPaths(part.type, field, own + "/" + part.mark.value(), paths);
+                }
+            }
         }
     }
 }

@@ -12,12 +12,14 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.copy.FrozenJob;
 import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.Sharing;
 import org.fulcrum.runtime.job.examination.SharingProof;
 import org.fulcrum.runtime.job.family.EarlyFamily;
+import org.fulcrum.runtime.job.holding.OpenFile;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.image.ImageFormat;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -90,20 +92,22 @@ public final class NodeDestination implements JobDestination {
             return answer.reasons();
         }
         format = answer.format();
-        return Stream.concat(answer.reasons().stream(), formatBlocker(false).stream())
+        return Stream.concat(answer.reasons().stream(), formatBlocker(List.of(), List.of()).stream())
                 .toList();
     }
 
-    private Optional<Reason> formatBlocker(boolean needsAdditions) {
+    private Optional<Reason> formatBlocker(List<OpenFile> openFiles, List<Container> containers) {
         return ImageFormat.CURRENT
-                .missingIn(format, needsAdditions)
+                .missingIn(format, openFiles, containers)
                 .map(part -> Finding.OTHER_RELEASE.blocker(
                         node + " cannot read " + part + " in the images of " + context.self() + "; upgrade " + node));
     }
 
     @Override
     public List<Reason> check(Examination running) throws IOException {
-        Optional<Reason> unreadable = running.needsImageAdditions() ? formatBlocker(true) : Optional.empty();
+        Optional<Reason> unreadable = format.isEmpty()
+                ? Optional.empty()
+                : formatBlocker(running.inventory().openFiles(), running.describeContainers());
         return unreadable.isPresent() || running.inventory().starters().isEmpty()
                 ? unreadable.stream().toList()
                 : link.ask(new JobMessage.CheckImages(running.imageServers()), JobMessage.Answer.class)

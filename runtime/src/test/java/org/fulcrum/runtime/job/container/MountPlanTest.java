@@ -22,7 +22,7 @@ class MountPlanTest {
 
     @Test
     void planLeavesOutCoveredMountsAndThoseThatComeWithTheirParent() {
-        MountPlan plan = new MountPlan(ROOT + """
+        MountPlan plan = plan(ROOT + """
         12 11 0:5 /export /home ro,nosuid - nfs4 server:/export rw
         13 11 0:6 / /proc ro - proc proc rw
         14 13 0:7 / /proc rw - proc proc rw
@@ -53,7 +53,7 @@ class MountPlanTest {
     void mountThatTheJobCannotReachIsRefused(String line) {
         assertTrue(String.valueOf(assertThrows(
                                 IllegalArgumentException.class,
-                                () -> new MountPlan(ROOT + "12 11 " + line, JOB, Optional.empty()))
+                                () -> plan(ROOT + "12 11 " + line, JOB, Optional.empty()))
                         .getMessage())
                 .endsWith("at /mnt/"));
     }
@@ -66,7 +66,7 @@ class MountPlanTest {
             13 11 0:45 / /s rw - tmpfs tmpfs rw,size=4k,uid=5
             14 13 0:46 / /s/rootfs ro - fuse.squashfuse_ll image ro
             """;
-        MountPlan plan = new MountPlan(mounts, JOB, Optional.of("0:45"));
+        MountPlan plan = plan(mounts, JOB, Optional.of("0:45"));
 
         assertEquals(
                 List.of(
@@ -77,7 +77,11 @@ class MountPlanTest {
         for (String layer : List.of("/s/rootfs,upperdir=/u,", "/s/rootfs:/s/further,")) {
             assertThrows(
                     IllegalArgumentException.class,
-                    () -> new MountPlan(mounts.replace("/s/rootfs,", layer), JOB, Optional.of("0:45")));
+                    () -> plan(mounts.replace("/s/rootfs,", layer), JOB, Optional.of("0:45")));
         }
+    }
+
+    private static MountPlan plan(String ofContainer, String ofJob, Optional<String> sessionDevice) {
+        return new MountPlan(new MountTable(ofContainer), new MountTable(ofJob), sessionDevice);
     }
 }

@@ -3,6 +3,7 @@ package org.fulcrum.lab.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.Closeable;
@@ -70,6 +71,7 @@ class ApptainerTest extends ProtectedJobLab {
                 EXEC + "$IMAGES/image.sif",
                 EXEC + "--containall $IMAGES/image.sif",
                 "exec " + EXEC + "$IMAGES/sandbox",
+                "cp -a $IMAGES/sandbox .; printf '#!/bin/sh\\n\"$@\"\\nexit' >sandbox/.singularity.d/runscript; apptainer build run.sif sandbox; apptainer run --no-home --bind $PWD:/data --pwd /data run.sif",
                 "cp $IMAGES/image.sif /tmp/$$.sif; exec " + EXEC + "--bind /var/cache /tmp/$$.sif"
             })
     void containerSeesTheSameAfterTwoMigrationsAndAHibernation(String call) throws IOException {
@@ -93,7 +95,7 @@ class ApptainerTest extends ProtectedJobLab {
 
     @Test
     void changedImageIsRefusedUntilTheOldOneIsBack() throws IOException {
-        try (ScriptJob job = viewer("cp $IMAGES/image.sif .; " + EXEC + "image.sif")) {
+        try (ScriptJob job = viewer("cp -p $IMAGES/image.sif .; " + EXEC + "image.sif")) {
             overwrite(job, "other.sif");
             assertContains(
                     "has changed since the container started", job.migrate("n2").errors());
@@ -109,6 +111,71 @@ class ApptainerTest extends ProtectedJobLab {
             job.moveTo("n3");
             job.moveTo("n2");
             assertSameView(job, "n2");
+        }
+    }
+
+    @Test
+    void writeIntoTheMiddleOfAnImageKeepsTheJobOnItsNode() throws IOException {
+        try (ScriptJob job = viewer("cp -p $IMAGES/image.sif .; " + EXEC + "image.sif")) {
+            String image = job.file("image.sif").toString();
+            lab.exec("n1", "chmod", "a+r", image).requireSuccess();
+            job.explain("n2").requireSuccess();
+            // The time of the write must be at least 2 s after the start of the container.
+            lab.exec("n1", "sh", "-c", "sleep 2; dd if=$0 of=$0 bs=4K skip=200 seek=200 count=1 conv=notrunc", image)
+                    .requireSuccess();
+
+            assertContains(
+                    "has changed since the container started", job.migrate("n2").errors());
+            assertSameView(job, "n1");
+        }
+    }
+
+    @Test
+    void starterKeepsASharedLockAndStaysWithALockOfItsOwn() throws IOException {
+        String program =
+                "touch ready; until [ -e alone ]; do sleep 0.05; done; exec 9>&-; touch closed; " + ScriptJob.PAUSE;
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                Apptainer.SETUP + "exec 9>lock; flock 9; exec " + EXEC + "$IMAGES/image.sif bash -c '" + program
+                        + "'")) {
+            job.travel();
+            Files.createFile(job.file("alone"));
+            job.await("closed");
+
+            assertEquals(
+                    1,
+                    lab.exec("n1", "flock", "-n", job.file("lock").toString(), "true")
+                            .status());
+            assertContains("only Apptainer has the lock", job.migrate("n3").errors());
+            job.finish().requireSuccess();
+        }
+    }
+
+    @Test
+    void newHelpersHaveTheLimitsAndTheNicenessOfTheStarter() throws IOException {
+        String helpers =
+                "for p in $! $(pgrep -P $! squashfuse); do echo $(ps -o nice= $p) $(</proc/$p/oom_score_adj) $(prlimit -p $p --cpu -o soft,hard --noheadings); done";
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                Apptainer.SETUP + "choom -n 321 -- nice -n 19 prlimit --cpu=500:600 " + EXEC
+                        + "$IMAGES/image.sif sh -c 'touch inside; exec sleep 99' & until [ -e inside ]; do sleep 0.1; done; "
+                        + ScriptJob.PAUSE + helpers + "; kill $!; wait")) {
+            job.travel();
+            job.finish().requireSuccess();
+            assertEquals("19 321 500 600\n19 321 500 600", job.text("out"));
+        }
+    }
+
+    /** The filter allows all calls. */
+    @Test
+    void starterWithASeccompFilterIsRefused() throws IOException {
+        String filter =
+                "setpriv --no-new-privs perl -e '$f = pack(q(SCCL), 6, 0, 0, 0x7fff0000); $p = pack(q(Sx6P8), 1, $f); syscall(317, 1, 0, $p) and die; exec @ARGV' ";
+        try (ScriptJob job = viewer(filter + EXEC + "$IMAGES/image.sif")) {
+            String reasons = job.explain("n2").text();
+
+            assertTrue(reasons.lines().anyMatch(line -> line.matches(".*\\(starter\\).*seccomp filter.*")), reasons);
+            assertSameView(job, "n1");
         }
     }
 
