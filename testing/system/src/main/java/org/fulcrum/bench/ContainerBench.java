@@ -5,8 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Apptainer;
 import org.fulcrum.lab.Lab;
 
@@ -20,6 +24,14 @@ final class ContainerBench {
     private static final String PROGRAM = """
         perl -e '$m = 1; $m x= 1 << 30; open ID, q(>id); print ID $ENV{FULCRUM_JOB}; close ID;
         for (;; select $a, $a, $a, 0.05) { -e q(change) or next; vec($m, $_ * 40960, 8)++ for 0 .. 26213; unlink q(change) }'\
+        """;
+
+    /** Prints the microseconds from the start of Apptainer's FUSE server until it has served a first byte. */
+    private static final String MOUNT = """
+        export offset=$(grep -abom1 hsqs $IMAGES/image.sif | head -1 | cut -d: -f1); mkdir -p mount
+        unshare --map-root-user --mount bash -ec 'start=${EPOCHREALTIME/[.,]}
+        squashfuse_ll -o offset=$offset $IMAGES/image.sif mount; read -rn 1 <mount/opt/numbers
+        echo $((${EPOCHREALTIME/[.,]} - start)); umount mount'
         """;
 
     private static final double CHANGED_MEGABYTES = 26_214 * 4096 / 1e6;
@@ -37,7 +49,9 @@ final class ContainerBench {
             Apptainer.installIn(lab);
             RuntimeUsage.awaitWarmUp(lab);
             ContainerBench bench = new ContainerBench(lab);
-            return List.of(bench.pause(), bench.increment());
+            List<Measurement> rows = new ArrayList<>(bench.pauses());
+            rows.add(bench.increment());
+            return rows;
         }
     }
 
@@ -69,12 +83,23 @@ final class ContainerBench {
                                 + " </dev/null >out 2>&1; until [ -s id ]; do sleep 0.1; done; cat id"));
     }
 
-    private Measurement pause() throws IOException {
+    private List<Measurement> pauses() throws IOException {
         List<Started> jobs = List.of(start("", CONTAINER), start("", ""));
         double[][] millis = JobBench.pausesInTurns(lab, jobs.getFirst().id, lab, jobs.getLast().id);
         jobs.forEach(job -> lab.fulcrum("n1", "kill", job.id).requireSuccess());
-        return Measurement.withBaseline(
-                "pause of a job with 1 GiB in Apptainer", "ms", millis[0], "without the container", millis[1]);
+        Samples mounts = new Samples(IntStream.range(0, SAMPLES)
+                .mapToDouble(_ ->
+                        Long.parseLong(asUser(jobs.getFirst().directory, MOUNT).strip()) / 1e3)
+                .toArray());
+        double[] withoutMount =
+                DoubleStream.of(millis[0]).map(pause -> pause - mounts.median()).toArray();
+        String baseline = "without the container";
+        return List.of(
+                Measurement.withBaseline(
+                        "pause of a job with 1 GiB in Apptainer", "ms", millis[0], baseline, millis[1]),
+                Measurement.withoutBaseline("one mount of the image", "ms", mounts),
+                Measurement.withBaseline(
+                        "pause in Apptainer, less one mount", "ms", withoutMount, baseline, millis[1]));
     }
 
     private Measurement increment() throws IOException {

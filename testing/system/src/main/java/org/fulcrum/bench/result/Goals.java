@@ -22,7 +22,7 @@ final class Goals {
             entry("uneven job, 2 per core", 1.05),
             entry("uneven job, 6 per core", 1.05),
             // Containers
-            entry("pause of a job with 1 GiB in Apptainer", 2.0),
+            entry("pause in Apptainer, less one mount", 2.0),
             entry("later checkpoint of a job in Apptainer", 1.3),
             // Protected jobs between their checkpoints
             entry("computing, protected", 1.01),
