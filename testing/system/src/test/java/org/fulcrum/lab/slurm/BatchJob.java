@@ -29,7 +29,11 @@ final class BatchJob implements AutoCloseable {
         this.lab = lab;
         directory = Files.createTempDirectory(lab.stateDirectory(), "job");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-        Files.writeString(file("job.sh"), "#!/bin/bash -u\necho $SLURM_JOB_ID >>starts\n" + script + "\n");
+        int header = script.startsWith("#FULCRUM --") ? script.indexOf('\n') + 1 : 0; // must precede all commands
+        Files.writeString(
+                file("job.sh"),
+                "#!/bin/bash -u\n" + script.substring(0, header) + "echo $SLURM_JOB_ID >>starts\n"
+                        + script.substring(header) + "\n");
         submit("-w n1 -J trial -o out -e err " + options + " job.sh");
         await("ready");
         id = text("starts");
