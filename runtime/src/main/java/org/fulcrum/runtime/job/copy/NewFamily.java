@@ -173,6 +173,8 @@ public final class NewFamily implements AutoCloseable {
             if (!agents.containsKey(process.pid())) {
                 carried.passTo(birth, agent(birth.creator()), () -> create(birth));
                 sessions.lead(agent(process.pid()), process);
+            } else {
+                containerOf(process.pid()).ifPresent(container -> enter(container, process));
             }
             work.prepare(process.pid(), agent(process.pid()));
         }
@@ -226,7 +228,12 @@ public final class NewFamily implements AutoCloseable {
                             container.hasOwnPids() ? seenBy(process.pid(), process.pid()) : 0,
                             process.exitSignal()));
         }
-        // The user must own the namespaces, but the parent is still root. So a sibling creates the process.
+        if (!container.hasOwnPids()) {
+            agents.put(process.pid(), EarlyProcesses.create(agent(birth.creator()), birth, this::sparePid));
+            enter(container, process);
+            return agent(process.pid());
+        }
+        // The user must own the PID namespace, but the parent is still root. So a sibling creates the process.
         int siblingPid = sparePid();
         Agent first;
         try (Agent sibling = birth.isOrphan()
@@ -242,6 +249,20 @@ public final class NewFamily implements AutoCloseable {
         parent.require("waitid", Nr.WAITID, P_PID, siblingPid, 0, WEXITED_ALL);
         namespaces.add(keeper, container, process.pid(), user);
         return first;
+    }
+
+    /** Moves an agent of root into a container. Only a new process can enter a PID namespace. */
+    private void enter(Container container, Kinship process) {
+        int pid = process.pid();
+        if (container.hasOwnPids()) {
+            throw new IllegalStateException("process " + pid + " was created outside of its PID namespace");
+        }
+        Agent agent = agent(pid);
+        if (process.isAlive()) {
+            MemberSettingsCalls.prepare(agent, image.member(pid).settings());
+        }
+        agent.require("creating the namespaces of a container", Nr.UNSHARE, namespaces.enter(agent, container, user));
+        namespaces.add(keeper, container, pid, user);
     }
 
     /** A process of a container may not choose the pid that its child has in the job. */

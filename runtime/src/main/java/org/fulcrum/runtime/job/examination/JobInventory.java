@@ -342,6 +342,20 @@ public final class JobInventory implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
+    /**
+     * Returns the processes of containers that a target can only create from the frozen job. Others enter their
+     * container later, unless it has a PID namespace. Release 0.3 cannot do that, but refuses only the containers of
+     * Apptainer.
+     */
+    public Set<Integer> latePids() {
+        return containers().stream()
+                .filter(container -> container.starter().isEmpty()
+                        || container.members().getFirst().innerPid() == 1)
+                .flatMap(container -> container.members().stream())
+                .map(Container.Member::pid)
+                .collect(Collectors.toSet());
+    }
+
     public List<Kinship> family() {
         return family;
     }

@@ -14,7 +14,7 @@ import org.fulcrum.runtime.platform.PageRun;
  * The processes of a job that the new home creates while the job still runs: those whose memory is copied in rounds,
  * and all that are needed to create them. A process cannot get another parent later.
  *
- * <p>The processes of a container can only be created from the frozen job. So their nearest ancestor outside of the
+ * <p>The processes of some containers can only be created from the frozen job. So their nearest ancestor outside of the
  * container receives their pages, and they inherit these.
  *
  * @param births the creations, in their order

@@ -63,7 +63,7 @@ final class JobPrecopy implements AutoCloseable {
             files.addAll(scratch.open(found, preflight.agent()));
             early = plan(found.inventory())
                     .map(births -> EarlyFamily.of(
-                            births, processes.keySet(), found.inventory().pidsInContainers()));
+                            births, processes.keySet(), found.inventory().latePids()));
         } finally {
             preflight.release(found);
         }
@@ -121,7 +121,7 @@ final class JobPrecopy implements AutoCloseable {
     /** Returns the processes that the new home has already, if the frozen job can use them and their memory. */
     Optional<EarlyFamily> usableFor(JobInventory inventory) {
         return early.filter(family -> plan(inventory).filter(family::fits).isPresent())
-                .filter(family -> Collections.disjoint(family.pids(), inventory.pidsInContainers()));
+                .filter(family -> Collections.disjoint(family.pids(), inventory.latePids()));
     }
 
     /** Returns the search for the pages of a frozen process, by its pid in the job. */

@@ -81,6 +81,27 @@ class ApptainerTest extends ProtectedJobLab {
         }
     }
 
+    /** The target creates large processes before the freeze. They must still end up in their container. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--containall "})
+    void largeProcessesKeepTheirMemoryAndTheirContainer(String option) throws IOException {
+        String script =
+                Apptainer.SETUP + """
+            cat >large.pl <<'END'
+            $child = fork; $letter = $child ? 'p' : 'c'; $memory = $letter; $memory x= 100 << 20;
+            sub view { join ' ', $$, getppid, (-e '/opt/numbers'), (-e '/usr/bin/env'), `cat /proc/self/uid_map; grep ^Cap /proc/$$/status` }
+            $before = view; open MARK, $child ? '>parent' : '>child';
+            until (-e 'go') { open MARK, '>ready' if -e 'parent' && -e 'child'; select $a, $a, $a, 0.05 }
+            wait; print view() eq $before && $memory !~ /[^$letter]/ ? "right\\n" : "wrong\\n";
+            END
+            """ + EXEC + option + "--env LC_ALL=C $IMAGES/image.sif perl large.pl; exit $?";
+        try (ScriptJob job = new ScriptJob(lab, script)) {
+            job.travel();
+            job.finish().requireSuccess();
+            assertEquals("right\nright", job.text("out"));
+        }
+    }
+
     @Test
     void replacementOfTheStarterForwardsSignalsAndTheirEnd() throws IOException {
         try (ScriptJob job = new ScriptJob(
