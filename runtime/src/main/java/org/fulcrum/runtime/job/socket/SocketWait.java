@@ -75,7 +75,7 @@ enum SocketWait {
     }
 
     private static int count(long argument) {
-        return Math.clamp((int) argument, 0, MAX_DESCRIPTORS);
+        return Math.clamp(argument & 0xffff_ffffL, 0, MAX_DESCRIPTORS); // the kernel reads an int
     }
 
     private static long argument(String word) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Resets the real connection of a process. Needs root, but no node. */
 @Tag("lab")
 class ConnectionResetsTest {
-    private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
     private final Process client;
     private final Socket accepted;
     private final List<OutsideConnection> connections;
