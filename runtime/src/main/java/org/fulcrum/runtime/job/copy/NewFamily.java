@@ -39,6 +39,7 @@ import org.fulcrum.runtime.job.container.ServerPause;
 import org.fulcrum.runtime.job.family.CarriedPages;
 import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.family.FamilyPlan;
+import org.fulcrum.runtime.job.family.HelperSettings;
 import org.fulcrum.runtime.job.family.Kinship;
 import org.fulcrum.runtime.job.family.MemberSettingsCalls;
 import org.fulcrum.runtime.job.family.NewSessions;
@@ -172,6 +173,8 @@ public final class NewFamily implements AutoCloseable {
             if (!agents.containsKey(process.pid())) {
                 carried.passTo(birth, agent(birth.creator()), () -> create(birth));
                 sessions.lead(agent(process.pid()), process);
+            } else {
+                containerOf(process.pid()).ifPresent(container -> enter(container, process));
             }
             work.prepare(process.pid(), agent(process.pid()));
         }
@@ -225,7 +228,12 @@ public final class NewFamily implements AutoCloseable {
                             container.hasOwnPids() ? seenBy(process.pid(), process.pid()) : 0,
                             process.exitSignal()));
         }
-        // The user must own the namespaces, but the parent is still root. So a sibling creates the process.
+        if (!container.hasOwnPids()) {
+            agents.put(process.pid(), EarlyProcesses.create(agent(birth.creator()), birth, this::sparePid));
+            enter(container, process);
+            return agent(process.pid());
+        }
+        // The user must own the PID namespace, but the parent is still root. So a sibling creates the process.
         int siblingPid = sparePid();
         Agent first;
         try (Agent sibling = birth.isOrphan()
@@ -241,6 +249,20 @@ public final class NewFamily implements AutoCloseable {
         parent.require("waitid", Nr.WAITID, P_PID, siblingPid, 0, WEXITED_ALL);
         namespaces.add(keeper, container, process.pid(), user);
         return first;
+    }
+
+    /** Moves an agent of root into a container. Only a new process can enter a PID namespace. */
+    private void enter(Container container, Kinship process) {
+        int pid = process.pid();
+        if (container.hasOwnPids()) {
+            throw new IllegalStateException("process " + pid + " was created outside of its PID namespace");
+        }
+        Agent agent = agent(pid);
+        if (process.isAlive()) {
+            MemberSettingsCalls.prepare(agent, image.member(pid).settings());
+        }
+        agent.require("creating the namespaces of a container", Nr.UNSHARE, namespaces.enter(agent, container, user));
+        namespaces.add(keeper, container, pid, user);
     }
 
     /** A process of a container may not choose the pid that its child has in the job. */
@@ -307,18 +329,18 @@ public final class NewFamily implements AutoCloseable {
     /**
      * Creates an agent of the user below a starter. As under Apptainer, signals to the job's process group spare it.
      */
-    Agent startServer(int starter) {
+    Agent startServer(JobImage.Starter starter) {
         int pid = sparePid();
-        agents.put(pid, agent(starter).fork(0, pid, SIGCHLD));
+        agents.put(pid, agent(starter.pid()).fork(0, pid, SIGCHLD));
         servers.add(ProcessId.of(agent(pid).localPid()));
         agent(pid).require("setpgid", Nr.SETPGID, 0, 0);
-        return prepareHelper(pid);
+        return prepareHelper(pid, starter.settings());
     }
 
     /** Returns the agent for a starter or a server, with the rights of the user. */
-    Agent prepareHelper(int pid) {
+    Agent prepareHelper(int pid, HelperSettings settings) {
         Agent agent = agent(pid);
-        agent.call(Nr.SETPRIORITY, 0, 0, 0); // the runtime has a higher priority
+        settings.applyTo(agent);
         agent.become(user);
         agent.require("PR_SET_NO_NEW_PRIVS", Nr.PRCTL, PR_SET_NO_NEW_PRIVS, 1);
         return agent;
@@ -328,12 +350,12 @@ public final class NewFamily implements AutoCloseable {
     void createThreads(int pid, TracedProcess process, List<Integer> tids) {
         Optional<Container> container = containerOf(pid);
         if (container.isEmpty() || tids.isEmpty()) {
-            tids.forEach(tid -> ThreadRebuild.create(process, List.of(tid)));
+            ThreadRebuild.create(process, tids);
             return;
         }
         synchronized (this) { // each thread of a container gets the next free id of the job
             if (container.get().hasOwnPids()) {
-                tids.forEach(tid -> ThreadRebuild.create(process, List.of(tid)));
+                ThreadRebuild.create(process, tids);
                 return;
             }
             try (ServerPause _ = new ServerPause(servers)) {

@@ -197,7 +197,7 @@ public final class JobResume {
  beginCommit(progress);
  });
             }
-            handover.copy().resets().stream()
+            handover.copy().resets().read().stream()
                     .map(ConnectionResets::describe)
                     .distinct()
                     .map(Obstacle.RESET::warning)
