@@ -188,7 +188,9 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(RUNTIME + "job..")
             .and()
-            .resideOutsideOfPackages(RUNTIME + "job.barrier..", RUNTIME + "job.increment..",
+            .resideOutsideOfPackages(
+                    RUNTIME + "job.barrier..",
+                    RUNTIME + "job.increment..",
                     RUNTIME + "job.move..",
                     RUNTIME + "job.service..",
                     RUNTIME + "job.store..")

@@ -1,11 +1,9 @@
 package org.fulcrum.runtime.jobmanager;
 
-import java.util.function.Function;
-import org.fulcrum.runtime.lifecycle.rules.PartPlacement;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
@@ -21,6 +19,7 @@ import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.lifecycle.JobSize;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.lifecycle.ports.StoredImages;
+import org.fulcrum.runtime.lifecycle.rules.PartPlacement;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.security.Caller;
 import org.slf4j.Logger;
@@ -84,12 +83,17 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
 
     /** The first resume of a protected job is an event only if it fails. */
     @Override
-    public MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles, List<String> nodes) throws OperatorException {
+    public MoveResult resumeInAllocation(String id, boolean acceptsChangedFiles, List<String> nodes)
+            throws OperatorException {
         Caller runtime = Caller.runtimeOf(ports.self());
         StoreEntry entry = controlledEntry(id, runtime);
         Optional<Job> starting = entry.label().map(StoredJob::job).filter(job -> job.isProtected() && job.epoch() == 1);
         if (starting.isEmpty()) {
-            return resumeHere(entry, new JobRequest.Resume(id, ports.self(), acceptsChangedFiles, false), runtime, _ -> nodes.stream().skip(1).map(List::of).toList());
+            return resumeHere(
+                    entry,
+                    new JobRequest.Resume(id, ports.self(), acceptsChangedFiles, false),
+                    runtime,
+                    _ -> nodes.stream().skip(1).map(List::of).toList());
         }
         MoveResult result = ports.engine().resume(entry, FIRST_RESUME);
         if (!result.succeeded()) {
@@ -106,14 +110,24 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
         return PartPlacement.of(
                 ports.self(),
                 label.memoryBytes(),
-                label.parts().stream().map(part -> new PartPlacement.Need(part.node(), part.memoryBytes())).toList(),
+                label.parts().stream()
+                        .map(part -> new PartPlacement.Need(part.node(), part.memoryBytes()))
+                        .toList(),
                 ports.site().openNodes().stream()
                         .filter(node -> !node.isSilent())
-                        .map(node -> new PartPlacement.Room(node.name(), node.reading().demand() / node.reading().cpuCount(), node.reading().memoryAvailableBytes()))
+                        .map(node -> new PartPlacement.Room(
+                                node.name(),
+                                node.reading().demand() / node.reading().cpuCount(),
+                                node.reading().memoryAvailableBytes()))
                         .toList());
     }
 
-    private MoveResult resumeHere(StoreEntry entry, JobRequest.Resume request, Caller caller, Function<StoredJob, List<List<String>>> partNodes) throws OperatorException {
+    private MoveResult resumeHere(
+            StoreEntry entry,
+            JobRequest.Resume request,
+            Caller caller,
+            Function<StoredJob, List<List<String>>> partNodes)
+            throws OperatorException {
         // The lease does not know a directory that somebody has restored from a copy.
         long epoch = entry.label().map(label -> label.job().epoch()).orElse(Long.MAX_VALUE);
         // The last home of a checkpoint is usually dead, and must not delay the restart.
@@ -130,7 +144,11 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
                         new JobStorage.ResumeOptions(
                                 request.acceptsChangedFiles(),
                                 request.allowsCpuMismatch(),
-                                isAutomatic ? MoveCause.DRAIN : MoveCause.ORDER, entry.label().filter(label -> !label.parts().isEmpty()).map(partNodes).orElse(List.of())));
+                                isAutomatic ? MoveCause.DRAIN : MoveCause.ORDER,
+                                entry.label()
+                                        .filter(label -> !label.parts().isEmpty())
+                                        .map(partNodes)
+                                        .orElse(List.of())));
         entry.label()
                 .ifPresent(label -> events.resumeEnded(
                         label.job().atNextHome(), ports.self(), result, isAutomatic ? "" : caller.toString()));

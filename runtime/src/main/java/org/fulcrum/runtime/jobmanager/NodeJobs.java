@@ -1,15 +1,12 @@
 package org.fulcrum.runtime.jobmanager;
 
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.job.Protection;
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.job.JobWait;
@@ -19,8 +16,10 @@ import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.jobmanager.fence.Fencing;
 import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;

@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.jobmanager;
 
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +7,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Protection;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.JobStatus;
 import org.fulcrum.runtime.lifecycle.LastAttempt;
@@ -53,7 +52,8 @@ public final class ProtectedJobs {
     /** Returns the protection that a job has, or that it may still get. */
     private Optional<Protection> wantedBy(Job job) {
         return job.protection().stream()
-.filter(_ -> job.position() == 0).findFirst()
+                .filter(_ -> job.position() == 0)
+                .findFirst()
                 .or(() -> starts.unguarded()
                         .of(job)
                         .filter(UnguardedJobs.Request::isRepeated)
@@ -64,7 +64,8 @@ public final class ProtectedJobs {
     MoveResult checkpoint(Job job) {
         if (job.position() != 0) {
             return new MoveResult.Refused(List.of(Obstacle.UNPROTECTED.blocker(
-                    "all parts of a job get their checkpoint together; use `fulcrum checkpoint " + Job.wholeId(job.id()) + "`")));
+                    "all parts of a job get their checkpoint together; use `fulcrum checkpoint " + Job.wholeId(job.id())
+                            + "`")));
         }
         MoveResult result = write(job);
         if (wantedBy(job).isPresent()) {
@@ -79,15 +80,20 @@ public final class ProtectedJobs {
     }
 
     private Optional<MoveResult> slurmRefusal(Job job) {
-        return slurm.checkpointObstacle(job).map(cause -> new MoveResult.Refused(List.of(Obstacle.SLURM.blocker(cause))));
+        return slurm.checkpointObstacle(job)
+                .map(cause -> new MoveResult.Refused(List.of(Obstacle.SLURM.blocker(cause))));
     }
 
     /** The next poll of the guard comes too late to keep the rule from starting another checkpoint. */
     private MoveResult write(Job job) {
         MoveResult result = attempt(job);
         if (result.succeeded()) {
-            ports.controller().observe(job, running -> running.withCheckpoints(running.checkpoints()
-                    .map(known -> new RunningJob.Checkpoints(known.intervalMillis(), false, known.reportedProblem()))));
+            ports.controller()
+                    .observe(
+                            job,
+                            running -> running.withCheckpoints(running.checkpoints()
+                                    .map(known -> new RunningJob.Checkpoints(
+                                            known.intervalMillis(), false, known.reportedProblem()))));
         }
         return result;
     }
@@ -153,7 +159,10 @@ public final class ProtectedJobs {
     /** Reads the state of a running job's guard. */
     ProtectionState stateOf(Job job) {
         JobStatus status = ports.controller().status(job.id());
-        return new ProtectionState( job.isProtected() && job.position() == 0 ? ports.moves().checkpoints().statusOf(job) : Optional.empty(),
+        return new ProtectionState(
+                job.isProtected() && job.position() == 0
+                        ? ports.moves().checkpoints().statusOf(job)
+                        : Optional.empty(),
                 status.runningAs(job)
                         .flatMap(_ -> status.lastAttempt(JobOperation.PROTECTION))
                         .flatMap(LastAttempt::failure)
@@ -163,7 +172,9 @@ public final class ProtectedJobs {
 
     /** Returns the number of protected jobs whose home is this node. */
     public long count() {
-        return ports.jobs().running().stream().filter(job -> job.isProtected() && job.position() == 0).count();
+        return ports.jobs().running().stream()
+                .filter(job -> job.isProtected() && job.position() == 0)
+                .count();
     }
 
     /** Returns the number of those that have got no usable checkpoint for three of their intervals. */

@@ -165,14 +165,17 @@ public final class ProtectionStarts {
         try {
             result = store(job, wanted, options, warnings);
             // A job in doubt may still become a stored job, which needs its ticket.
-            if (!result.succeeded() && job.position() == 0 && ports.controller().status(job.id()).copy().isEmpty()) {
+            if (!result.succeeded()
+                    && job.position() == 0
+                    && ports.controller().status(job.id()).copy().isEmpty()) {
                 slurm.cancel(job);
             }
         } finally {
             ports.controller().release(job.id(), JobOperation.ORDER);
         }
         if (result.succeeded()) {
- warnings.stream().filter(_ -> job.position() == 0)
+            warnings.stream()
+                    .filter(_ -> job.position() == 0)
                     .filter(warning -> isOneOf(Set.of(Obstacle.DESCRIPTOR, Obstacle.KEYS), warning))
                     .forEach(warning ->
                             noticesByJob.merge(job.id(), warning.text(), (first, next) -> first + "; " + next));

@@ -253,14 +253,18 @@ public final class StoreWatch {
         List<ListedCheckpoint> checkpoints = entries.stream()
                 .flatMap(entry -> checkpointIn(entry, startNanos).stream())
                 .toList();
-        Set<String> undecided =
-                fencing.tend(checkpoints.stream().flatMap(ListedCheckpoint::ofAllParts).toList(), () -> ports.observations().request(Observations.Kind.STORE));
+        Set<String> undecided = fencing.tend(
+                checkpoints.stream().flatMap(ListedCheckpoint::ofAllParts).toList(),
+                () -> ports.observations().request(Observations.Kind.STORE));
         boolean hasExpired = false;
         for (ListedCheckpoint checkpoint : checkpoints) {
             StoreEntry entry = checkpoint.entry();
             try {
                 if (checkpoint.hasEnded()
-                        && checkpoint.ofAllParts().noneMatch(part -> undecided.contains(part.label().node()))
+                        && checkpoint
+                                .ofAllParts()
+                                .noneMatch(
+                                        part -> undecided.contains(part.label().node()))
                         && ports.moves().checkpoints().expire(entry)) {
                     hasExpired = true;
                     LOG.warn(

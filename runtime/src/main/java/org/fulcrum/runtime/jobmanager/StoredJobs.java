@@ -141,7 +141,13 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                 List.of(),
                 job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), AwayUsage.NONE) : null,
                 null,
-                image, JobRow.partsOf(job, entry.label().filter(label -> !label.parts().isEmpty()).isPresent() ? JobRow.STORED : JobRow.UNREACHABLE), null);
+                image,
+                JobRow.partsOf(
+                        job,
+                        entry.label().filter(label -> !label.parts().isEmpty()).isPresent()
+                                ? JobRow.STORED
+                                : JobRow.UNREACHABLE),
+                null);
     }
 
     private static boolean hasRestartedTooOften(StoreEntry entry) {

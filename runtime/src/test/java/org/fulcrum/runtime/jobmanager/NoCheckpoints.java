@@ -1,13 +1,12 @@
 package org.fulcrum.runtime.jobmanager;
 
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.StoreEntry;
 
 /** The checkpoints of a node whose jobs have no guards. */

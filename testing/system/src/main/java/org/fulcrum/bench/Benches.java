@@ -89,6 +89,10 @@ final class Benches {
                     "protected jobs: the pause and the size of a checkpoint, and the restart",
                     nodes -> ProtectBench.measure()),
             new NamedBench(
+                    "protect-parts",
+                    "protected multi-node jobs: the pause of a checkpoint, and the restart",
+                    nodes -> ProtectBench.measureParts()),
+            new NamedBench(
                     "protect-work",
                     "computing and file work in a protected job, between checkpoints",
                     nodes -> new ProtectedWork(nodes.lab(), nodes.effort()).measure()),

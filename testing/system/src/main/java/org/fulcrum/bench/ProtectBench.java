@@ -55,9 +55,34 @@ final class ProtectBench {
             RuntimeUsage.awaitWarmUp(lab);
             ProtectBench bench = new ProtectBench(lab);
             List<Measurement> results = new ArrayList<>(bench.checkpoints());
-            results.add(bench.restart());
+            results.add(bench.restart(false));
             return results;
         }
+    }
+
+    /** Compares a job with two such parts with a job on one node. */
+    static List<Measurement> measureParts() throws IOException, InterruptedException {
+        try (Lab lab = Lab.up("bench-protect", 3)) {
+            RuntimeUsage.awaitWarmUp(lab);
+            ProtectBench bench = new ProtectBench(lab);
+            double[][] pauses = {new double[RESTARTS], new double[RESTARTS]};
+            for (int i = 0; i < RESTARTS; i++) {
+                pauses[0][i] = bench.laterPause(true);
+                pauses[1][i] = bench.laterPause(false);
+            }
+            return List.of(
+                    Measurement.withBaseline(
+                            "pause of two parts with 1 GiB each", "s", pauses[0], "one such job alone", pauses[1]),
+                    bench.restart(true));
+        }
+    }
+
+    private double laterPause(boolean hasParts) throws IOException, InterruptedException {
+        String id = startLargeJob(hasParts);
+        shell("touch busy; fulcrum checkpoint $0; sleep 1", id);
+        double seconds = pauseOfCheckpoint(id);
+        end(id);
+        return seconds;
     }
 
     private String shell(String script, String... words) {
@@ -71,12 +96,20 @@ final class ProtectBench {
                 .requireSuccess();
     }
 
-    private String startLargeJob() throws IOException {
+    /** The second part changes its memory in the same way, but reports no pauses. */
+    private String startLargeJob(boolean hasParts) throws IOException {
         directory = Files.createTempDirectory(lab.stateDirectory(), "job");
-        shell(
-                "setsid -f fulcrum run --home here " + PROTECT
-                        + " -- /usr/bin/python3 -c \"$0\" </dev/null >out 2>&1; until [ -e ready ]; do sleep 0.1; done",
-                JOB);
+        if (hasParts) {
+            Files.writeString(directory.resolve("job.py"), JOB);
+            shell("mkdir second; ln -s ../busy second; setsid -f fulcrum run --nodes n1,n2 " + PROTECT
+                    + " -- sh -c 'ssh -n n2 \"cd $PWD/second; exec /usr/bin/python3 ../job.py\" & exec /usr/bin/python3 job.py' </dev/null >>out 2>&1;"
+                    + " until [ -e ready -a -e second/ready ]; do sleep 0.1; done");
+        } else {
+            shell(
+                    "setsid -f fulcrum run --home here " + PROTECT
+                            + " -- /usr/bin/python3 -c \"$0\" </dev/null >out 2>&1; until [ -e ready ]; do sleep 0.1; done",
+                    JOB);
+        }
         return lab.json("n1", "jobs", "--state", "running")
                 .getAsJsonArray()
                 .get(0)
@@ -134,7 +167,7 @@ final class ProtectBench {
     private List<Measurement> checkpoints() throws IOException, InterruptedException {
         double[][] values = new double[5][SAMPLES];
         for (int i = 0; i < SAMPLES; i++) {
-            String id = startLargeJob();
+            String id = startLargeJob(false);
             shell("touch busy");
             values[0][i] = pauseOfCheckpoint(id);
             shell("sleep 1");
@@ -156,10 +189,10 @@ final class ProtectBench {
     }
 
     /** The lease ends when another node renames it. The checkpoint has three increments. */
-    private Measurement restart() throws IOException, InterruptedException {
+    private Measurement restart(boolean hasParts) throws IOException, InterruptedException {
         double[][] times = new double[2][RESTARTS];
         for (int i = 0; i < RESTARTS; i++) {
-            String id = startLargeJob();
+            String id = startLargeJob(hasParts);
             shell(
                     "for i in 0 1 2 3; do touch tenth; while [ -e tenth ]; do sleep 0.1; done; fulcrum checkpoint $0; done",
                     id);
@@ -184,7 +217,7 @@ final class ProtectBench {
             end(id);
         }
         return Measurement.withBaseline(
-                "from the end of the lease to the running job of 1 GiB",
+                "from the end of the lease to " + (hasParts ? "two running parts" : "the running job") + " of 1 GiB",
                 "s",
                 times[0],
                 "resuming it when it is stored",

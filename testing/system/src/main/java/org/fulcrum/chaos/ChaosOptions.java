@@ -96,11 +96,7 @@ record ChaosOptions(
             throw new IllegalArgumentException("--parts cannot be combined with --jobs, --vm or --sites");
         }
         if (crashes.isPresent()
-                && (jobs
-                        || machine
-                        || sites
-                        || faults
-                        || List.of(arguments).contains("--moves"))) {
+                && (jobs || machine || sites || faults || List.of(arguments).contains("--moves"))) {
             throw new IllegalArgumentException(
                     "--crashes cannot be combined with --moves, --faults, --jobs, --vm or --sites");
         }
@@ -109,7 +105,8 @@ record ChaosOptions(
                     "--vm and --faults cannot be combined: faults do not reach a virtual machine");
         }
         Subject subject = crashes.isPresent()
-                ? parts ? Subject.PROTECTED_PARTS : Subject.PROTECTED_JOBS : parts ? Subject.PARTS : jobs ? Subject.JOBS : Subject.PROGRAMS;
+                ? parts ? Subject.PROTECTED_PARTS : Subject.PROTECTED_JOBS
+                : parts ? Subject.PARTS : jobs ? Subject.JOBS : Subject.PROGRAMS;
         int count = programs.orElse(
                 switch (subject) {
                     case PROGRAMS -> DEFAULT_PROGRAMS;

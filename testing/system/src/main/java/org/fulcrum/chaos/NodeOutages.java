@@ -66,7 +66,7 @@ record NodeOutages(Lab lab, GlusterVolume volume, String mountOptions) {
 
     /** Mounts the volume on a node, and gives the node a fence.command that needs a permit. */
     void prepare(String node) throws IOException {
- mount(node);
+        mount(node);
         Files.writeString(
                 new NodeRuntime(lab, node).configFile(),
                 "fence.command=cd " + lab.stateDirectory()
@@ -75,9 +75,12 @@ record NodeOutages(Lab lab, GlusterVolume volume, String mountOptions) {
         lab.fulcrum(node, "reload").requireSuccess();
     }
 
-    /** The link tells files.py where it runs. It comes first, because a job can arrive as soon as the volume is there. */
+    /**
+     * The link tells files.py where it runs. It comes first, because a job can arrive as soon as the volume is there.
+     */
     private void mount(String node) {
-        lab.exec(node, "sh", "-c", "mkdir -p /run/fulcrum && ln -sfn $0 /run/fulcrum/chaos-node", node).requireSuccess();
+        lab.exec(node, "sh", "-c", "mkdir -p /run/fulcrum && ln -sfn $0 /run/fulcrum/chaos-node", node)
+                .requireSuccess();
         volume.mount(node, mountOptions);
     }
 
@@ -112,7 +115,7 @@ record NodeOutages(Lab lab, GlusterVolume volume, String mountOptions) {
         boolean isOff = Files.exists(state.resolve("off"));
         if (isOff) {
             lab.script("on", node, "--no-wait").requireSuccess();
- mount(node);
+            mount(node);
         } else {
             link.restore();
             if (killsRuntime) {

@@ -1,7 +1,5 @@
 package org.fulcrum.chaos;
 
-import java.util.stream.IntStream;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
@@ -18,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.fulcrum.lab.GlusterVolume;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
@@ -35,9 +34,9 @@ final class ProtectedChaos {
     private static final int OUTAGES_PER_SET = 40;
 
     /** The parts of a job read what the other part has just written. */
- private static final String COHERENT = "--entry-timeout=0 --attribute-timeout=0";
+    private static final String COHERENT = "--entry-timeout=0 --attribute-timeout=0";
 
- private static final int MAX_PAUSE_MILLIS = 2_000;
+    private static final int MAX_PAUSE_MILLIS = 2_000;
 
     private final Lab lab;
     private final ChaosOptions options;
@@ -71,13 +70,17 @@ final class ProtectedChaos {
     }
 
     private boolean hasParts() {
- return options.subject() == ChaosOptions.Subject.PROTECTED_PARTS;
- }
+        return options.subject() == ChaosOptions.Subject.PROTECTED_PARTS;
+    }
 
- private void startJobs() throws IOException {
+    private void startJobs() throws IOException {
         List<ProtectedChaosJob> started = new ArrayList<>();
         for (int i = 0; i < options.programs(); i++) {
-            started.add(new ProtectedChaosJob(lab, IntStream.range(i, hasParts() ? i + 2 : i + 1).mapToObj(index -> NODES.get(index % NODES.size())).toList()));
+            started.add(new ProtectedChaosJob(
+                    lab,
+                    IntStream.range(i, hasParts() ? i + 2 : i + 1)
+                            .mapToObj(index -> NODES.get(index % NODES.size()))
+                            .toList()));
         }
         jobs = started;
     }

@@ -1,15 +1,14 @@
 package org.fulcrum.chaos;
 
-import java.util.stream.IntStream;
-import java.util.List;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.fulcrum.lab.Lab;
 
 /** A protected job that runs {@code files.py} on the volume of a lab. Thread-safe. */
@@ -39,12 +38,12 @@ final class ProtectedChaosJob {
     private final Path control;
     private final String directory;
     private final int partCount;
- private final String id;
+    private final String id;
 
     /** Starts the job with one part per home, and waits for its first checkpoint. */
     ProtectedChaosJob(Lab lab, List<String> homes) throws IOException {
- String home = homes.getFirst();
- partCount = homes.size();
+        String home = homes.getFirst();
+        partCount = homes.size();
         this.lab = lab;
         control = Files.createTempDirectory(lab.stateDirectory(), LABEL);
         directory = "/mnt/" + control.getFileName();
@@ -52,12 +51,22 @@ final class ProtectedChaosJob {
             Files.copy(script, control.resolve("files.py"));
         }
         for (int part = 0; part < partCount; part++) {
- Files.createFile(traceFile(part));
- }
-        lab.exec(home, "sh", "-c", START, directory, control.toString(), partCount == 1 ? "" : "--nodes=" + String.join(",", homes)).requireSuccess();
+            Files.createFile(traceFile(part));
+        }
+        lab.exec(
+                        home,
+                        "sh",
+                        "-c",
+                        START,
+                        directory,
+                        control.toString(),
+                        partCount == 1 ? "" : "--nodes=" + String.join(",", homes))
+                .requireSuccess();
         ChaosLab.await(
                 "a protected job starts",
-                () -> trace(0).jobId().filter(job -> lab.fulcrum(home, "jobs", job).text().contains("last checkpoint")).isPresent(),
+                () -> trace(0).jobId()
+                        .filter(job -> lab.fulcrum(home, "jobs", job).text().contains("last checkpoint"))
+                        .isPresent(),
                 () -> lab.exec(home, "cat", directory + "/out").text());
         id = trace(0).jobId().orElseThrow();
     }
@@ -71,7 +80,10 @@ final class ProtectedChaosJob {
     }
 
     private Optional<String> overlap() {
-        return IntStream.range(0, partCount).boxed().flatMap(part -> trace(part).overlap().stream()).findFirst();
+        return IntStream.range(0, partCount)
+                .boxed()
+                .flatMap(part -> trace(part).overlap().stream())
+                .findFirst();
     }
 
     private CopyTrace trace(int part) {
@@ -87,7 +99,8 @@ final class ProtectedChaosJob {
     /** Returns the nodes on which the job runs now; none unless all its parts run. */
     List<String> nodes() {
         List<String> nodes = IntStream.range(0, partCount)
-                .filter(part -> System.currentTimeMillis() - traceFile(part).toFile().lastModified() < SILENCE_MILLIS)
+                .filter(part ->
+                        System.currentTimeMillis() - traceFile(part).toFile().lastModified() < SILENCE_MILLIS)
                 .boxed()
                 .flatMap(part -> trace(part).lastNode().stream())
                 .toList();
@@ -116,7 +129,8 @@ final class ProtectedChaosJob {
         tally.countRestarts(trace(0).copyCount() - 1);
         if (wasLostUnprotected(node)) {
             System.err.println("chaos: job " + id + " has died while it was reported as unprotected");
-            overlap().ifPresentOrElse(
+            overlap()
+                    .ifPresentOrElse(
                             wrong -> tally.addDivergence(LABEL, "job " + id + ": " + wrong),
                             () -> tally.countLostWithHost(LABEL));
             return;
@@ -124,7 +138,8 @@ final class ProtectedChaosJob {
         Files.createFile(control.resolve("end"));
         Lab.CommandResult end = lab.exec(node, ChaosLab.NODE_TIMEOUT, "fulcrum", "wait", id);
         Lab.CommandResult comparison = lab.exec(node, "bash", "-c", COMPARE, directory, control.toString());
-        overlap().or(() -> Optional.of(comparison.errors() + comparison.text())
+        overlap()
+                .or(() -> Optional.of(comparison.errors() + comparison.text())
                         .filter(differences -> !differences.isEmpty()))
                 .or(() -> Optional.of("`fulcrum wait` has received the status " + end.status() + " " + end.errors())
                         .filter(_ -> end.status() != STATUS))

@@ -1,20 +1,20 @@
 package org.fulcrum.runtime.job.barrier;
 
-import org.fulcrum.runtime.log.Failures;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.move.JobContext;
+import org.fulcrum.runtime.job.move.JobLink;
+import org.fulcrum.runtime.job.move.JobMessage;
+import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.StoredJob;
-import java.util.Optional;
-import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.api.MoveResult;
-import java.io.IOException;
-import org.fulcrum.runtime.job.move.JobLink;
-import org.fulcrum.runtime.job.store.CheckpointHome;
-import org.fulcrum.runtime.job.Job;
-import java.util.List;
-import org.fulcrum.runtime.job.move.JobMessage;
-import org.fulcrum.runtime.job.JobRefused;
-import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.log.Failures;
 
 /** A further part's side of a common checkpoint. */
 public record CheckpointFollower(JobLink link, CheckpointHome home) implements CheckpointPeers {

@@ -1,19 +1,19 @@
 package org.fulcrum.runtime.job.barrier;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.move.JobContext;
+import org.fulcrum.runtime.job.move.JobMessage;
+import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.StoredJob;
-import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.job.Obstacle;
-import java.io.IOException;
-import org.fulcrum.runtime.job.store.CheckpointHome;
-import org.fulcrum.runtime.job.Job;
-import java.util.List;
-import org.fulcrum.runtime.job.move.JobMessage;
-import java.util.SortedMap;
-import org.fulcrum.runtime.job.JobRefused;
-import org.fulcrum.runtime.api.Reason;
-import java.util.ArrayList;
 
 /** The first part's side of a common checkpoint. After it is closed, all further parts continue. */
 public final class CheckpointLeader implements CheckpointPeers, AutoCloseable {

@@ -1,25 +1,25 @@
 package org.fulcrum.runtime.job.barrier;
 
-import java.util.Map;
-import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.job.PartRoute;
-import org.fulcrum.runtime.api.MoveResult;
 import java.io.IOException;
 import java.util.List;
-import org.fulcrum.runtime.job.move.JobMessage;
-import org.slf4j.LoggerFactory;
-import org.fulcrum.runtime.log.Failures;
-import java.util.function.IntFunction;
-import org.fulcrum.runtime.job.network.PartNetwork;
-import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.api.MoveCost;
-import org.fulcrum.runtime.job.move.JobLink;
-import org.fulcrum.runtime.job.Job;
+import java.util.Map;
 import java.util.SortedMap;
-import org.fulcrum.runtime.job.JobRefused;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.PartRoute;
+import org.fulcrum.runtime.job.move.JobContext;
+import org.fulcrum.runtime.job.move.JobLink;
+import org.fulcrum.runtime.job.move.JobMessage;
+import org.fulcrum.runtime.job.network.PartNetwork;
+import org.fulcrum.runtime.log.Failures;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The connections from the node of a job's first part to the nodes of its further parts. Used by one thread. */
 public final class PartLinks implements AutoCloseable {

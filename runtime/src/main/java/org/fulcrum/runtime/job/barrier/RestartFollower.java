@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.job.barrier;
 
-import org.fulcrum.runtime.job.move.JobMessage;
-import org.fulcrum.runtime.job.store.RestartPeers;
-import java.util.Optional;
-import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.api.MoveResult;
 import java.io.IOException;
+import java.util.Optional;
+import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobLink;
+import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.store.CheckpointHome;
+import org.fulcrum.runtime.job.store.RestartPeers;
 
 /** A further part's side of a restart. */
 public record RestartFollower(JobContext context, JobLink link, CheckpointHome home) implements RestartPeers {

@@ -1,30 +1,30 @@
 package org.fulcrum.runtime.job.barrier;
 
-import org.fulcrum.runtime.job.image.NumberedCodec;
-import org.slf4j.Logger;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartRoute;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import org.fulcrum.runtime.job.move.JobStorage;
-import java.util.List;
-import org.fulcrum.runtime.job.move.JobMessage;
-import java.util.ArrayList;
-import java.util.Objects;
-import org.slf4j.LoggerFactory;
-import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.log.LogEvent;
-import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.job.move.JobLink;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
+import org.fulcrum.runtime.job.move.JobMessage;
+import org.fulcrum.runtime.job.move.JobStorage;
 import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.job.store.RestartPeers;
-import java.util.SortedMap;
-import org.fulcrum.runtime.job.JobRefused;
-import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.log.LogEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The first part's side of a restart. The further parts are built meanwhile, and are dropped if this object is closed
@@ -73,7 +73,9 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
         List<Reason> refusals = new ArrayList<>();
         for (String node : options.partNodes().get(position - 1)) {
             try {
-                return buildOn(node, new JobMessage.RestartPart(NumberedCodec.encode(part), home, options.allowsCpuMismatch()));
+                return buildOn(
+                        node,
+                        new JobMessage.RestartPart(NumberedCodec.encode(part), home, options.allowsCpuMismatch()));
             } catch (IOException e) {
                 refusals.add(JobRefused.reasonOf(e, Obstacle.TARGET));
             }
@@ -129,7 +131,9 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
         return builds.stream().map(CompletableFuture::join).toList();
     }
 
-    /** Follows the commit of the first part, and waits until the further parts run. If one fails now, the lease ends. */
+    /**
+     * Follows the commit of the first part, and waits until the further parts run. If one fails now, the lease ends.
+     */
     public void release() {
         links.send(new JobMessage.Done());
         try {

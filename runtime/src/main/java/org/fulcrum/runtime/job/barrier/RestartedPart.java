@@ -1,15 +1,15 @@
 package org.fulcrum.runtime.job.barrier;
 
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.PartRoute;
+import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.job.protection.Guard;
-import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.job.PartRoute;
-import org.fulcrum.runtime.job.Obstacle;
-import java.util.function.BooleanSupplier;
-import org.fulcrum.runtime.job.store.CheckpointHome;
-import java.util.List;
-import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
+import org.fulcrum.runtime.job.store.CheckpointHome;
 
 /** The copy of a part that a restart has built on this node. It is frozen, and its network is closed. */
 record RestartedPart(JobContext context, String moveId) {

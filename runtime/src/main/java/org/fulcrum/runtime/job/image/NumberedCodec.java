@@ -254,9 +254,10 @@ public final class NumberedCodec {
             LAYOUTS.get(declared).partsByNumber.forEach((number, part) -> {
                 if (withOptional || !part.mark.optional()) {
                     words.put(path + "/" + number, declared.getSimpleName() + "." + part.accessor.getName());
-                    if (part.type instanceof Class<?> || !elementOf(part.type).equals(declared)) { // a label contains labels
- addWords(part.type, path + "/" + number, withOptional, words);
- }
+                    if (part.type instanceof Class<?>
+                            || !elementOf(part.type).equals(declared)) { // a label contains labels
+                        addWords(part.type, path + "/" + number, withOptional, words);
+                    }
                 }
             });
         }

@@ -1,9 +1,7 @@
 package org.fulcrum.runtime.job.increment;
 
-import java.util.Optional;
-
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 
@@ -14,7 +12,8 @@ public final class NodeIncrements {
     private final Map<ProcessId, Stored> byKeeper = new ConcurrentHashMap<>();
 
     /**
-     * Takes the increments of a job for a checkpoint. Unless they are put back, the next checkpoint writes everything. So does a checkpoint into another directory.
+     * Takes the increments of a job for a checkpoint. Unless they are put back, the next checkpoint writes everything.
+     * So does a checkpoint into another directory.
      */
     public JobIncrements take(ProcessId keeper, String directory) {
         Stored stored = byKeeper.remove(keeper);
@@ -27,7 +26,7 @@ public final class NodeIncrements {
 
     /** Keeps the increments for the next checkpoint. */
     public void putBack(ProcessId keeper, String directory, JobIncrements increments) {
- byKeeper.put(keeper, new Stored(directory, increments));
+        byKeeper.put(keeper, new Stored(directory, increments));
         if (!keeper.isAlive()) {
             drop(keeper);
         }

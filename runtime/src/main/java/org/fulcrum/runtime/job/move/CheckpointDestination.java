@@ -1,16 +1,11 @@
 package org.fulcrum.runtime.job.move;
 
-import org.fulcrum.runtime.job.holding.UsedFile;
-
-import java.util.stream.Stream;
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-import org.fulcrum.runtime.job.store.CheckpointHome;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
@@ -21,6 +16,7 @@ import org.fulcrum.runtime.job.copy.FrozenJob;
 import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.job.increment.JobIncrements;
 import org.fulcrum.runtime.job.increment.PageIndex;
@@ -28,6 +24,8 @@ import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
 import org.fulcrum.runtime.job.store.CheckpointDraft;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
+import org.fulcrum.runtime.job.store.CheckpointHome;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.rules.Reservation;
@@ -44,29 +42,30 @@ public final class CheckpointDestination extends ImageDestination {
     private final GuardRecord record;
     private final Guard guard;
     private final CheckpointPeers peers;
- private final CheckpointHome home;
- private final int position;
- private final boolean hasPeers;
- private final JobIncrements increments;
+    private final CheckpointHome home;
+    private final int position;
+    private final boolean hasPeers;
+    private final JobIncrements increments;
     private @Nullable CheckpointDraft files;
     private long offeredBytes;
     private long frozenMillis;
 
-/** The labels of the parts whose checkpoint this node knows to be complete. */
- private List<StoredJob> committed = List.of();
+    /** The labels of the parts whose checkpoint this node knows to be complete. */
+    private List<StoredJob> committed = List.of();
 
     /** Whether the increments describe the files of the present label. */
     private boolean hasValidIncrements = true;
 
     /** Checks the checkpoint directory. */
-    public CheckpointDestination(JobContext context, Job job, GuardRecord record, CheckpointPeers peers) throws IOException {
+    public CheckpointDestination(JobContext context, Job job, GuardRecord record, CheckpointPeers peers)
+            throws IOException {
         super(context, job);
         this.record = record;
         guard = context.guards().connect(record);
         this.peers = peers;
         home = peers.leader().orElse(homeOf(record));
         position = job.position();
- hasPeers = job.hasPeers();
+        hasPeers = job.hasPeers();
         increments = context.increments().take(record.keeper(), home.image());
     }
 
@@ -89,7 +88,8 @@ public final class CheckpointDestination extends ImageDestination {
     @Override
     public List<Reason> check(Examination running) {
         return hasPeers && running.inventory().files().stream().anyMatch(file -> file.has(UsedFile.Use.MAILBOX))
-                ? List.of(Obstacle.UNPROTECTED.blocker("it uses DiCOM, which a checkpoint of several nodes cannot contain; let its MPI use TCP"))
+                ? List.of(Obstacle.UNPROTECTED.blocker(
+                        "it uses DiCOM, which a checkpoint of several nodes cannot contain; let its MPI use TCP"))
                 : super.check(running);
     }
 
@@ -103,7 +103,8 @@ public final class CheckpointDestination extends ImageDestination {
     @Override
     public void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException {
         MoveRecord move = handover.record();
-        Draft draft = beginDraft(position == 0 ? open(home.image()) : open(home.image()).ofPart(position), move, preflight, progress);
+        Draft draft = beginDraft(
+                position == 0 ? open(home.image()) : open(home.image()).ofPart(position), move, preflight, progress);
         if (position != 0) {
             draft.directory().createForPart();
         }
@@ -206,7 +207,11 @@ public final class CheckpointDestination extends ImageDestination {
             written.setKept(false);
             throw e;
         }
-        context.guards().noteCheckpoint(record.moveId(), frozenMillis, committed.stream().mapToLong(StoredJob::fileBytes).sum());
+        context.guards()
+                .noteCheckpoint(
+                        record.moveId(),
+                        frozenMillis,
+                        committed.stream().mapToLong(StoredJob::fileBytes).sum());
     }
 
     /** A node that takes the lease later removes the draft of the label first. */
@@ -219,7 +224,9 @@ public final class CheckpointDestination extends ImageDestination {
                 written.setKept(true);
             });
         } catch (IOException | RuntimeException e) {
-            throw written.isKept() ? new IOException(Failures.describe(e), e) : new CheckpointPeers.NotCommitted(Failures.describe(e));
+            throw written.isKept()
+                    ? new IOException(Failures.describe(e), e)
+                    : new CheckpointPeers.NotCommitted(Failures.describe(e));
         }
         requireWhole(guard.protect());
         committed = Stream.concat(Stream.of(label), label.parts().stream()).toList();

@@ -160,7 +160,8 @@ abstract class ImageDestination implements JobDestination {
     }
 
     /** Begins an image in a directory. */
-    Draft beginDraft(ImageDirectory directory, MoveRecord record, JobPreflight preflight, MoveProgress progress) throws IOException {
+    Draft beginDraft(ImageDirectory directory, MoveRecord record, JobPreflight preflight, MoveProgress progress)
+            throws IOException {
         draft = new Draft(record, directory, AccountGroups.of(record.user().uid()), preflight.agent(), progress);
         return draft;
     }
@@ -225,7 +226,8 @@ abstract class ImageDestination implements JobDestination {
                 seal,
                 checkpoint,
                 pageFiles,
-                restartWarnings.stream().map(Reason::text).toList(), List.of());
+                restartWarnings.stream().map(Reason::text).toList(),
+                List.of());
     }
 
     @Override

@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.job.move;
 
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.StoreEntry;
 
 /** The checkpoints of protected jobs. Thread-safe. */

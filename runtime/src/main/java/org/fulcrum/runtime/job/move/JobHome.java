@@ -1,17 +1,16 @@
 package org.fulcrum.runtime.job.move;
 
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.job.Protection;
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Protection;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.remotestart.JobOwner;
 import org.fulcrum.runtime.remotestart.JobTicket;

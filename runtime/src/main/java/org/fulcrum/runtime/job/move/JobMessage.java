@@ -1,8 +1,5 @@
 package org.fulcrum.runtime.job.move;
 
-import org.fulcrum.runtime.job.Protection;
-import org.fulcrum.runtime.job.store.CheckpointHome;
-
 import java.util.List;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -11,8 +8,10 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.job.PartRoute;
+import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.family.EarlyFamily;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
+import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.move.rules.Reservation;

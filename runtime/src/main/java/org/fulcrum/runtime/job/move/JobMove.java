@@ -147,8 +147,8 @@ public final class JobMove {
     private List<Reason> freezeAndHandOver(Handover handover) throws IOException, MoveFailed {
         preflight.awaitMoment(progress);
         destination.awaitPeers();
- progress.failIfCancelled();
- progress.phase(MovePhase.FREEZE);
+        progress.failIfCancelled();
+        progress.phase(MovePhase.FREEZE);
         progress.programFrozen();
         try (JobFreeze freeze = new JobFreeze(context, handover)) {
             Set<Integer> members = freeze.freeze();

@@ -1,8 +1,7 @@
 package org.fulcrum.runtime.job.move;
 
-import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNET;
-
+import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
@@ -44,12 +43,7 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
                     move.image().isEmpty() ? ImageLease.Stage.WITHDRAWN : ImageLease.Stage.RESUMED,
                     move.moveId(),
                     context.self());
-            context.guards()
-                    .start(
-                            root,
-                            keeper,
-                            owner(),
-                            settings(lease));
+            context.guards().start(root, keeper, owner(), settings(lease));
         }
     }
 
@@ -81,13 +75,13 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
      * log.
      */
     private void ignoreScratch(Guard guard) {
- move.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
+        move.scratchPlaces(context.home().scratchDirectories()).keySet().forEach(guard::ignore);
         move.copy().inPlace().forEach(facts -> facts.scratchDirectories().forEach(guard::ignore));
- }
+    }
 
- private void watch(Guard guard) {
- ignoreScratch(guard);
- if (context.home().batchSystemOf(move.job()).mayRestartJob()) {
+    private void watch(Guard guard) {
+        ignoreScratch(guard);
+        if (context.home().batchSystemOf(move.job()).mayRestartJob()) {
             guard.deferEnd();
         }
         guard.watch(move.job().firstPid());
@@ -111,7 +105,10 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
     @Override
     public void beforePrepared() throws IOException {
         if (move.job().hasPeers()) { // a restart of several parts begins its log before the commit
-            context.guards().ofMove(move.moveId()).map(context.guards()::connect).ifPresent(this::ignoreScratch);
+            context.guards()
+                    .ofMove(move.moveId())
+                    .map(context.guards()::connect)
+                    .ifPresent(this::ignoreScratch);
         }
         if (hasLease() && move.image().isEmpty()) {
             try (UserAgent agent = context.agentOf(move.user(), 0)) {
@@ -132,7 +129,10 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
         Guard guard = context.guards().connect(record);
         try {
             watch(guard);
-            if (hasLease() && !move.image().isEmpty() && guard.state().equals(new Guard.State(false, "")) && !protectImage(guard)) {
+            if (hasLease()
+                    && !move.image().isEmpty()
+                    && guard.state().equals(new Guard.State(false, ""))
+                    && !protectImage(guard)) {
                 context.guards().noteCheckpoint(move.moveId(), 0, 0); // so the next checkpoint begins at once
             }
         } catch (IllegalStateException ended) {
@@ -179,20 +179,29 @@ public record JobProtection(JobContext context, MoveRecord move) implements JobP
     /** Precedes the commit of a move. Otherwise, the job could also restart from its checkpoint. */
     @Override
     public void beforeCommit() {
-        context.guards().of(move.job()).ifPresent(guard -> guard.withdraw(move.job().hasPeers() ? JobCheckpoints.PART_MOVES : "a move of the job has failed"));
+        context.guards()
+                .of(move.job())
+                .ifPresent(guard -> guard.withdraw(
+                        move.job().hasPeers() ? JobCheckpoints.PART_MOVES : "a move of the job has failed"));
     }
 
     /** Gives a running job a new guard. Its log begins with the next checkpoint. */
     public void replaceGuard(GuardRecord record) throws IOException {
         try (Agent root = Agent.start(context.programs());
                 UserAgent agent = context.agentOf(move.user(), 0)) {
-            Optional<ImageLease> lease = hasLease() ? context.store().open(agent, record.image()).lease().filter(found -> found.move().equals(move.moveId()))
- : Optional.of(new ImageLease(ImageLease.Stage.WITHDRAWN, move.moveId(), context.self()));
+            Optional<ImageLease> lease = hasLease()
+                    ? context.store()
+                            .open(agent, record.image())
+                            .lease()
+                            .filter(found -> found.move().equals(move.moveId()))
+                    : Optional.of(new ImageLease(ImageLease.Stage.WITHDRAWN, move.moveId(), context.self()));
             if (lease.isEmpty()) {
                 record.keeper().signal(SIGKILL);
                 return;
             }
-            context.networkOf(move.job()).ifPresent(network -> root.enter(network.namespace().caretaker().pid(), CLONE_NEWNET | CLONE_NEWNS));
+            context.networkOf(move.job())
+                    .ifPresent(network ->
+                            root.enter(network.namespace().caretaker().pid(), CLONE_NEWNET | CLONE_NEWNS));
             context.guards().replace(root, owner(), record, settings(lease.get()));
         }
         context.guards().of(move.job()).ifPresent(guard -> {

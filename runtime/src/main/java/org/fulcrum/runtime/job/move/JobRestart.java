@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.job.move;
 
-import java.util.stream.IntStream;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
@@ -34,9 +33,9 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
     private static final int RUNNING_SHARE_OF_LEASE = 3;
 
     /** Half of the margin after which another node takes the lease. */
- private static final int FLUSHING_SHARE_OF_LEASE = 8;
+    private static final int FLUSHING_SHARE_OF_LEASE = 8;
 
- private static final long MIN_RUNNING_MILLIS = 8_000;
+    private static final long MIN_RUNNING_MILLIS = 8_000;
 
     /**
      * Returns the notes of the rollbacks, which a refused resume keeps for the next one. From now on, the label has the
@@ -109,7 +108,8 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
         Rollback.Options options = new Rollback.Options(
                 stopMillis(crash),
                 path -> FileCalls.mayBeStale(agent, path),
-                areAllHomesOff(files, crash), acceptsChangedFiles,
+                areAllHomesOff(files, crash),
+                acceptsChangedFiles,
                 Duration.ofMillis(label.checkpoint().getFirst().leaseMillis()),
                 (path, end) -> batchSystem.hasWrittenLast(agent, path, end));
         String kept = context.store().directory() + "/" + CheckpointFiles.ROLLED_BACK + MoveRecord.newId(entry.jobId());
@@ -133,15 +133,17 @@ record JobRestart(JobContext context, UserAgent agent, StoreEntry entry, StoredJ
     }
 
     private String homes() {
-        return label.parts().isEmpty() ? label.node() : "one of its " + (label.parts().size() + 1) + " nodes";
+        return label.parts().isEmpty()
+                ? label.node()
+                : "one of its " + (label.parts().size() + 1) + " nodes";
     }
 
-    
     private boolean areAllHomesOff(CheckpointFiles files, CheckpointFiles.Crash crash) {
         return label.parts().isEmpty()
                 ? crash.isNodeOff()
                 : IntStream.rangeClosed(0, label.parts().size())
-                        .allMatch(position -> files.isPartOff(position, label.job().epoch()));
+                        .allMatch(position ->
+                                files.isPartOff(position, label.job().epoch()));
     }
 
     /**

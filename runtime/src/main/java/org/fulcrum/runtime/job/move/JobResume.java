@@ -1,9 +1,5 @@
 package org.fulcrum.runtime.job.move;
 
-import org.fulcrum.runtime.job.store.RestartPeers;
-import java.util.stream.Stream;
-import org.fulcrum.runtime.job.store.CheckpointHome;
-
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 
 import java.io.IOException;
@@ -14,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MovePhase;
 import org.fulcrum.runtime.api.MoveResult;
@@ -35,8 +32,10 @@ import org.fulcrum.runtime.job.increment.PageFileReader;
 import org.fulcrum.runtime.job.protection.RollbackNotes;
 import org.fulcrum.runtime.job.store.AccountGroups;
 import org.fulcrum.runtime.job.store.BlockObserver;
+import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.job.store.FileVersions;
 import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.RestartPeers;
 import org.fulcrum.runtime.job.store.SealedReader;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
@@ -62,7 +61,7 @@ public final class JobResume {
     private final StoreEntry entry;
     private final StoredJob label;
     private final RestartPeers peers;
- private final List<Reason> warnings = new ArrayList<>();
+    private final List<Reason> warnings = new ArrayList<>();
 
     /** The work between the taking of the lease and the commit. */
     private interface Preparation {
@@ -70,8 +69,9 @@ public final class JobResume {
     }
 
     /** Prepares the work on an entry. */
-    public JobResume(JobContext context, Handovers handovers, MoveRecords records, StoreEntry entry, RestartPeers peers) throws JobRefused {
- this.peers = peers;
+    public JobResume(JobContext context, Handovers handovers, MoveRecords records, StoreEntry entry, RestartPeers peers)
+            throws JobRefused {
+        this.peers = peers;
         this.context = context;
         this.handovers = handovers;
         this.records = records;
@@ -98,7 +98,9 @@ public final class JobResume {
                         .toList());
             }
             warnings.addAll(reasons);
-            Stream.concat(Stream.of(label), label.parts().stream()).flatMap(part -> part.restartWarnings().stream()).forEach(text -> warnings.add(Obstacle.SCRATCH.warning(text)));
+            Stream.concat(Stream.of(label), label.parts().stream())
+                    .flatMap(part -> part.restartWarnings().stream())
+                    .forEach(text -> warnings.add(Obstacle.SCRATCH.warning(text)));
             Optional<Reason> failure =
                     takeOut(presentUser(), (root, agent, handover) -> build(root, agent, handover, options, progress));
             progress.programResumed();
@@ -165,18 +167,24 @@ public final class JobResume {
         }
         for (StoredJob part : label.parts()) { // a changed file must keep the whole job stored
             try (UserAgent reading = new UserAgent(root.fork(0, 0, SIGCHLD), agent.user(), 0);
-                    SealedReader reader = context.store().open(reading, entry.name()).ofPart(part.job().position()).read(part, _ -> {})) {
+                    SealedReader reader = context.store()
+                            .open(reading, entry.name())
+                            .ofPart(part.job().position())
+                            .read(part, _ -> {})) {
                 checkFiles(agent, reader, options, recreated);
             }
         }
         MoveRecord record = handover.record();
-        peers.begin(new CheckpointHome(record.moveId(), record.image(), record.job().epoch()));
+        peers.begin(
+                new CheckpointHome(record.moveId(), record.image(), record.job().epoch()));
         BlockObserver observer = bytes -> {
             progress.requireWanted();
             progress.bytesDone(bytes);
         };
         try (UserAgent reading = new UserAgent(root.fork(0, 0, SIGCHLD), agent.user(), 0);
-                SealedReader reader = imagesOf(reading).read(label,
+                SealedReader reader = imagesOf(reading)
+                        .read(
+                                label,
                                 bytes -> observer.reached(
                                         label.fileBytes() - label.seal().fileBytes() + bytes))) {
             checkFiles(agent, reader, options, recreated);
@@ -187,15 +195,12 @@ public final class JobResume {
                 participants.run(each -> each.confine(root, keeper));
             };
             try (PageFileReader pages = new PageFileReader(
-                    label,
-                    reader,
-                    new PageFileReader.Place(
-                            root, confinement, agent, imagesOf(agent), observer))) {
+                    label, reader, new PageFileReader.Place(root, confinement, agent, imagesOf(agent), observer))) {
                 new NewCopy(context, records, root, handover, participants)
                         .build(reader, pages, pages::closeCopies, () -> {
- peers.meet(record.moveId(), progress::requireWanted);
- beginCommit(progress);
- });
+                            peers.meet(record.moveId(), progress::requireWanted);
+                            beginCommit(progress);
+                        });
             }
             handover.copy().resets().read().stream()
                     .map(ConnectionResets::describe)
@@ -215,7 +220,9 @@ public final class JobResume {
         return peers.leader().map(CheckpointHome::image).orElse(entry.name());
     }
 
-    private void checkFiles(UserAgent agent, SealedReader image, JobStorage.ResumeOptions options, Set<String> recreated) throws IOException {
+    private void checkFiles(
+            UserAgent agent, SealedReader image, JobStorage.ResumeOptions options, Set<String> recreated)
+            throws IOException {
         NumberedCodec.decode(FileVersions.class, image.readRecord(FileVersions.ENTRY))
                 .check(agent, options.acceptsChangedFiles(), inode -> recreated.contains(Long.toString(inode)))
                 .forEach(warnings::add);
@@ -249,7 +256,8 @@ public final class JobResume {
                 label.job().atNextHome(),
                 user,
                 new ProcessTerms(terms.kind(), terms.automatic(), terms.otherSites()),
-                MoveRecord.Copy.of(ProcessId.NONE, List.of()), imageName()));
+                MoveRecord.Copy.of(ProcessId.NONE, List.of()),
+                imageName()));
         Reason failure = attempt(handover, preparation);
         JobHandover end = handovers.awaitEnd(handover);
         Runnable tidy = () -> new StoreCleanup(context).tidy(handover.record());

@@ -17,7 +17,8 @@ public interface JobStorage {
      * @param allowsCpuMismatch accepts a processor that lacks instructions that the job may use
      * @param partNodes for a checkpoint of several parts, the possible homes of each further part, the best one first
      */
-    record ResumeOptions(boolean acceptsChangedFiles, boolean allowsCpuMismatch, MoveCause cause, List<List<String>> partNodes) {
+    record ResumeOptions(
+            boolean acceptsChangedFiles, boolean allowsCpuMismatch, MoveCause cause, List<List<String>> partNodes) {
 
         /** Creates the options for an image without further parts. */
         public ResumeOptions(boolean acceptsChangedFiles, boolean allowsCpuMismatch, MoveCause cause) {

@@ -22,7 +22,8 @@ public record StoreCleanup(JobContext context) {
     /** Removes a draft or a used image, or gives a lease back. After a failure, {@link #tidyAll} tries again. */
     void tidy(MoveRecord ended) {
         if (ended.state() == JobHandover.RUNNING
-                && ended.job().isProtected() && ended.job().position() == 0
+                && ended.job().isProtected()
+                && ended.job().position() == 0
                 && ended.job().firstPid() != 0) {
             return; // the image is the job's checkpoint
         }

@@ -46,7 +46,9 @@ public final class StoreDestination extends ImageDestination {
     @Override
     public void begin(Handover handover, JobPreflight preflight, MoveProgress progress) throws IOException {
         MoveRecord record = handover.record();
-        beginDraft(open(record.image()), record, preflight, progress).directory().create();
+        beginDraft(open(record.image()), record, preflight, progress)
+                .directory()
+                .create();
     }
 
     @Override

@@ -1,21 +1,17 @@
 package org.fulcrum.runtime.job.protection;
 
-import org.fulcrum.runtime.job.Part;
-import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
-import org.fulcrum.runtime.job.network.PartNetworks;
-import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
-import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
-import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
-import org.fulcrum.runtime.job.Job;
-
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_KEEPCAPS;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
+import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_UNIX;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_DONTWAIT;
 import static org.fulcrum.runtime.abi.SocketFlags.MSG_NOSIGNAL;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_SEQPACKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
+import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_REUSEADDR;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
@@ -29,6 +25,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.job.network.PartNetworks;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -103,9 +102,9 @@ public final class Guard {
             agent.require(action, Nr.DUP3, ends.getInt(0), ORDERS, 0);
             agent.require(action, Nr.DUP3, ends.getInt(Integer.BYTES), ORDERS_OF_RUNTIME, 0);
             if (job.hasPeers() && job.position() == 0) {
- listenForParts(agent, job);
- }
- agent.require(action, Nr.CLOSE_RANGE, 1, LISTENER - 1, 0);
+                listenForParts(agent, job);
+            }
+            agent.require(action, Nr.CLOSE_RANGE, 1, LISTENER - 1, 0);
             agent.require(action, Nr.PRCTL, PR_SET_KEEPCAPS, 1); // the guard drops all but CAP_SYS_PTRACE
             agent.become(user);
             Guard guard = new Guard(ProcessId.of(agent.localPid()), stateFile);
@@ -115,7 +114,12 @@ public final class Guard {
                                             settings.directory,
                                             settings.lease,
                                             settings.leaseMillis,
-                                            settings.copyLimitBytes, job.position(), Math.max(1, job.parts().size()), job.isPart() ? job.parts().getFirst().address() : "-")
+                                            settings.copyLimitBytes,
+                                            job.position(),
+                                            Math.max(1, job.parts().size()),
+                                            job.isPart()
+                                                    ? job.parts().getFirst().address()
+                                                    : "-")
                                     .map(String::valueOf),
                             settings.ignored.stream())
                     .toList());
@@ -215,7 +219,10 @@ public final class Guard {
         return order("sync commit");
     }
 
-    /** Allows a restart from the present label, if the latest log is whole and all parts have deadlines. Returns whether it is allowed. */
+    /**
+     * Allows a restart from the present label, if the latest log is whole and all parts have deadlines. Returns whether
+     * it is allowed.
+     */
     public boolean protect() {
         return order("protect");
     }

@@ -65,8 +65,9 @@ public final class Guards {
             int listener = pool.add(
                     Descriptors.copyFromProcess(pool.add(record.keeper().open()), record.listener()));
             Kernel.check(listener, "taking the listener from the job's keeper");
-            store(record.with(Guard.start(root, owner.job, owner.user, record.keeper(), listener, stateFile(record), settings)
-                    .process()));
+            store(record.with(
+                    Guard.start(root, owner.job, owner.user, record.keeper(), listener, stateFile(record), settings)
+                            .process()));
         }
     }
 

@@ -1,10 +1,9 @@
 package org.fulcrum.runtime.job.service;
 
-import org.fulcrum.runtime.job.barrier.CheckpointFollower;
-
 import java.io.IOException;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.barrier.CheckpointFollower;
 import org.fulcrum.runtime.job.move.FileAnswers;
 import org.fulcrum.runtime.job.move.Handovers;
 import org.fulcrum.runtime.job.move.JobArrival;
@@ -27,7 +26,7 @@ record JobPort(
         Handovers handovers,
         MoveRecords records,
         RelayLink relays,
- NodeJobStorage storage,
+        NodeJobStorage storage,
         PartRoutes routes,
         PartStarts starts) {
     private static final Logger LOG = LoggerFactory.getLogger(JobPort.class);

@@ -1,11 +1,5 @@
 package org.fulcrum.runtime.job.service;
 
-import java.util.stream.Stream;
-import java.util.function.Consumer;
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-import org.fulcrum.runtime.job.barrier.CheckpointLeader;
-import org.fulcrum.runtime.job.barrier.PartLinks;
-
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 
 import java.io.IOException;
@@ -14,6 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
@@ -25,6 +21,8 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.barrier.CheckpointLeader;
+import org.fulcrum.runtime.job.barrier.PartLinks;
 import org.fulcrum.runtime.job.move.CheckpointDestination;
 import org.fulcrum.runtime.job.move.Handovers;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
@@ -39,6 +37,7 @@ import org.fulcrum.runtime.job.move.MoveRecords;
 import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
 import org.fulcrum.runtime.job.protection.RemovedFiles;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.RolledBackFiles;
 import org.fulcrum.runtime.job.store.StoreEntry;
@@ -161,12 +160,15 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
 
     /** The job may have restarted without this copy, and may have withdrawn a later checkpoint. */
     private static boolean restartsPart(StoreEntry entry, Job part) {
-        return entry.isUnreadable() || entry.label().stream()
-                .flatMap(label -> label.parts().stream())
-                .map(StoredJob::job)
-                .filter(named -> named.id().equals(part.id()))
-                .anyMatch(named -> named.epoch() > part.epoch()
-                        || entry.lease().filter(lease -> lease.stage() == ImageLease.Stage.WITHDRAWN).isEmpty());
+        return entry.isUnreadable()
+                || entry.label().stream()
+                        .flatMap(label -> label.parts().stream())
+                        .map(StoredJob::job)
+                        .filter(named -> named.id().equals(part.id()))
+                        .anyMatch(named -> named.epoch() > part.epoch()
+                                || entry.lease()
+                                        .filter(lease -> lease.stage() == ImageLease.Stage.WITHDRAWN)
+                                        .isEmpty());
     }
 
     @Override
@@ -202,12 +204,15 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         Set<String> settled = new HashSet<>();
         // The entries may be older than a job's arrival, so the directories of the guards are read again.
         for (GuardRecord guard : context.guards().all()) {
-            if (!guard.keeper().isAlive() && !guard.guard().isAlive() && records.get(guard.moveId())
+            if (!guard.keeper().isAlive()
+                    && !guard.guard().isAlive()
+                    && records.get(guard.moveId())
                             .filter(record -> !isOver(record))
                             .isEmpty()) {
                 context.store().list(Job.wholeId(guard.jobId())).forEach(this::settle);
                 records.get(guard.moveId())
-                        .filter(arrival -> arrival.job().hasPeers() && records.waitStatus(arrival).isEmpty())
+                        .filter(arrival -> arrival.job().hasPeers()
+                                && records.waitStatus(arrival).isEmpty())
                         .ifPresent(died -> MoveOutcome.removeScratch(context, died));
                 context.increments().drop(guard.keeper());
                 context.guards().remove(guard);
@@ -235,7 +240,9 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                         .filter(Job::isProtected)
                         .flatMap(records::arrivalOf))
                 .filter(record -> !record.state().isOfOldHome()
-                        && record.job().isProtected() && record.job().position() == 0 && JobProtection.imageOf(record).equals(entry.name())
+                        && record.job().isProtected()
+                        && record.job().position() == 0
+                        && JobProtection.imageOf(record).equals(entry.name())
                         && isOver(record));
     }
 
@@ -244,11 +251,17 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         Stream.concat(Stream.of(label), label.parts().stream())
                 .flatMap(part -> records.arrivalOf(part.job()).stream())
                 .filter(arrival -> !arrival.copy().boot().equals(ProcFs.currentBoot())
-                        || context.guards().ofMove(arrival.moveId())
+                        || context.guards()
+                                .ofMove(arrival.moveId())
                                 .filter(guard -> context.guards().connect(guard).hasSyncedEnd())
                                 .isPresent())
-                .forEach(arrival -> change(entry, arrival, directory -> directory.checkpointFiles()
-                        .notePartOff(arrival.job().position(), label.job().epoch())));
+                .forEach(arrival -> change(
+                        entry,
+                        arrival,
+                        directory -> directory
+                                .checkpointFiles()
+                                .notePartOff(
+                                        arrival.job().position(), label.job().epoch())));
     }
 
     private void settle(StoreEntry entry) {
@@ -259,7 +272,9 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         }
         Optional<ImageLease> own = entry.lease().filter(lease -> lease.move().equals(arrival.moveId()));
         // The further parts of a job may run until the end of its lease.
-        boolean hasRun = arrival.state() == JobHandover.RUNNING && arrival.job().firstPid() != 0 && !arrival.job().hasPeers();
+        boolean hasRun = arrival.state() == JobHandover.RUNNING
+                && arrival.job().firstPid() != 0
+                && !arrival.job().hasPeers();
         boolean isUnused =
                 own.filter(lease -> lease.stage() == ImageLease.Stage.WITHDRAWN).isPresent();
         boolean hasDied = hasRun && own.filter(ImageLease::expires).isPresent();
@@ -270,7 +285,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
             return;
         }
         change(entry, arrival, directory -> {
- if (hasRebooted && !isUnused) {
+            if (hasRebooted && !isUnused) {
                 directory.checkpointFiles().noteNodeOff(arrival.job().epoch(), 0);
             }
             if (isUnused) {
@@ -308,10 +323,10 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                     .open(agent, entry.name())
                     .checkpointFiles()
                     .noteNodeOff(entry.label().orElseThrow().job().epoch(), position);
- }
- }
+        }
+    }
 
- /** Each renewal sets the time of the directory, by the clock of the file server. */
+    /** Each renewal sets the time of the directory, by the clock of the file server. */
     private static boolean expire(StoreEntry entry, ImageDirectory directory) {
         StoredJob label = entry.label().orElseThrow();
         if (!directory.lease().equals(entry.lease())) {

@@ -152,13 +152,8 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
         PartStarts starts = new PartStarts(context, routes);
         NodeJobStorage storage = new NodeJobStorage(context, handovers, records);
         context.processes().manageOrphans(starts::isUnmarkedMember);
-        started = Optional.of(new Started(
-                context,
-                handovers,
-                new ShutdownSignals(home::isDrained),
-                relays, storage,
-                routes,
-                starts));
+        started = Optional.of(
+                new Started(context, handovers, new ShutdownSignals(home::isDrained), relays, storage, routes, starts));
         try {
             handovers().takeOver();
             routes.takeOver();

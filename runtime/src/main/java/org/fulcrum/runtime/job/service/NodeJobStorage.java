@@ -1,19 +1,11 @@
 package org.fulcrum.runtime.job.service;
 
-import org.fulcrum.runtime.job.move.JobMessage;
-import org.fulcrum.runtime.job.store.RestartPeers;
-import org.fulcrum.runtime.job.image.NumberedCodec;
-import org.fulcrum.runtime.job.barrier.RestartLeader;
-import org.fulcrum.runtime.job.barrier.RestartFollower;
-import org.fulcrum.runtime.job.move.JobLink;
-import org.fulcrum.runtime.api.MoveCause;
-import org.fulcrum.runtime.job.store.StoredJob;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
@@ -23,14 +15,21 @@ import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.barrier.RestartFollower;
+import org.fulcrum.runtime.job.barrier.RestartLeader;
+import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.job.move.Handovers;
 import org.fulcrum.runtime.job.move.JobContext;
+import org.fulcrum.runtime.job.move.JobLink;
+import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.move.JobResume;
 import org.fulcrum.runtime.job.move.JobStorage;
 import org.fulcrum.runtime.job.move.MoveRecords;
 import org.fulcrum.runtime.job.move.StoreCleanup;
 import org.fulcrum.runtime.job.store.ImageDirectory;
+import org.fulcrum.runtime.job.store.RestartPeers;
 import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.steps.MoveProgress;
@@ -54,7 +53,8 @@ final class NodeJobStorage implements JobStorage {
 
     @Override
     public MoveResult resume(StoreEntry entry, ResumeOptions options) throws OperatorException {
-        Optional<StoredJob> common = entry.label().filter(label -> !label.parts().isEmpty());
+        Optional<StoredJob> common =
+                entry.label().filter(label -> !label.parts().isEmpty());
         if (common.isEmpty()) {
             return resume(entry, options, RestartPeers.NONE);
         }

@@ -109,7 +109,10 @@ final class PartRoutes implements PartPeers {
                     .start(() -> {
                         try {
                             for (long pause = FIRST_RETRY_NANOS;
-                                    !isClosed && !pair.network.isRemoved() && !hasCrashed(pair.network) && !exchange(pair);
+                                    !isClosed
+                                            && !pair.network.isRemoved()
+                                            && !hasCrashed(pair.network)
+                                            && !exchange(pair);
                                     pause = Math.min(2 * pause, MAX_RETRY_NANOS)) {
                                 LockSupport.parkNanos(pause);
                             }
@@ -221,7 +224,9 @@ final class PartRoutes implements PartPeers {
 
     JobMessage answer(JobMessage.Announce peer) throws IOException {
         Optional<PartNetwork> network = context.networks().ofRunning(peer.jobId());
-        if (network.isEmpty() || hasCrashed(network.get()) || handovers.ofJob(peer.jobId()).isEmpty()
+        if (network.isEmpty()
+                || hasCrashed(network.get())
+                || handovers.ofJob(peer.jobId()).isEmpty()
                         && context.home().endOf(peer.jobId()).isPresent()) {
             return absence(peer.jobId());
         }
@@ -352,7 +357,8 @@ final class PartRoutes implements PartPeers {
         Job job = network.job();
         return job.isProtected()
                 && records.arrivalOf(job)
-                        .filter(arrival -> !arrival.copy().keeper().isAlive() && records.waitStatus(arrival).isEmpty())
+                        .filter(arrival -> !arrival.copy().keeper().isAlive()
+                                && records.waitStatus(arrival).isEmpty())
                         .isPresent()
                 && context.home().endOf(job.id()).isEmpty();
     }
@@ -379,7 +385,10 @@ final class PartRoutes implements PartPeers {
                                 .filter(isPartner)
                                 .filter(_ -> !ending.contains(network))
                                 .toArray());
-            } else if (hasCrashed(network) && handovers.ofJob(job.id()).isEmpty() && context.home().runningJobs().stream().noneMatch(other -> other.id().equals(job.id()) && other.epoch() == job.epoch())) {
+            } else if (hasCrashed(network)
+                    && handovers.ofJob(job.id()).isEmpty()
+                    && context.home().runningJobs().stream()
+                            .noneMatch(other -> other.id().equals(job.id()) && other.epoch() == job.epoch())) {
                 context.networks().remove(network);
             } else {
                 LockSupport.parkNanos(FIRST_RETRY_NANOS);

@@ -69,7 +69,9 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     public long nextNumber(long epoch) {
         List<String> names = directory.names();
         Stream<Long> ofFiles = names.stream().flatMap(name -> numberIn(NUMBERED_FILE, name).stream());
-        return Stream.concat(names.contains(LOGS) ? logs().stream() : Stream.empty(), ofFiles).reduce(firstNumberIn(epoch), Math::max) + 1;
+        return Stream.concat(names.contains(LOGS) ? logs().stream() : Stream.empty(), ofFiles)
+                        .reduce(firstNumberIn(epoch), Math::max)
+                + 1;
     }
 
     /** Like {@link #removeUnused}, for the page files of a home's label. */
@@ -113,7 +115,7 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
     }
 
     static String nodeOffName(long epoch, int position) {
- return "off." + epoch + (position == 0 ? "" : ".p" + position);
+        return "off." + epoch + (position == 0 ? "" : ".p" + position);
     }
 
     /** Keeps the last home from committing a checkpoint. Its draft of a label exists before it checks its lease. */
@@ -149,10 +151,13 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     /** Notes that a home has been switched off since the job ran there. */
     public void noteNodeOff(long epoch, int position) {
- note(nodeOffName(epoch, position));
+        note(nodeOffName(epoch, position));
     }
 
-    /** Notes that no late write of a part's home can arrive. Leaves the time of the job's directory, which stands for the last renewal. {@code epoch} is that of the first part. */
+    /**
+     * Notes that no late write of a part's home can arrive. Leaves the time of the job's directory, which stands for
+     * the last renewal. {@code epoch} is that of the first part.
+     */
     public void notePartOff(int position, long epoch) {
         ImageDirectory part = directory.ofPart(position);
         part.createForPart();
@@ -161,7 +166,8 @@ public record CheckpointFiles(UserAgent agent, ImageDirectory directory) {
 
     /** Returns whether {@link #notePartOff} or {@link #noteNodeOff} has been called for a part. */
     public boolean isPartOff(int position, long epoch) {
-        return directory.ofPart(position).names().contains(nodeOffName(epoch, 0)) || directory.names().contains(nodeOffName(epoch, position));
+        return directory.ofPart(position).names().contains(nodeOffName(epoch, 0))
+                || directory.names().contains(nodeOffName(epoch, position));
     }
 
     private void note(String name) {

@@ -1,8 +1,8 @@
 package org.fulcrum.runtime.job.store;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.api.Reason;
 
 /** The other parts of a job, during one checkpoint. All parts make the same calls in the same order. */

@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.job.store;
 
-import java.util.Optional;
 import java.io.IOException;
+import java.util.Optional;
 
 /** The other parts of a job, during one resume. They matter only for a checkpoint of several parts. */
 public interface RestartPeers {

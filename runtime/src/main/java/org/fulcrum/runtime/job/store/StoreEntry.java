@@ -36,7 +36,15 @@ public record StoreEntry(
 
     /** Returns an entry for a further part of a checkpoint. It has no directory and no lease of its own. */
     public static StoreEntry ofPart(StoredJob label) {
-        return new StoreEntry(label.job().id() + "-part", label.user(), label.storedMillis(), List.of(), Optional.of(label), "", "", false);
+        return new StoreEntry(
+                label.job().id() + "-part",
+                label.user(),
+                label.storedMillis(),
+                List.of(),
+                Optional.of(label),
+                "",
+                "",
+                false);
     }
 
     /** Throws if one of some entries is unreadable, so that the caller does not take a job for absent. */
@@ -100,6 +108,6 @@ public record StoreEntry(
 
     /** Returns whether a home of the job has reported that it was switched off. */
     public boolean hasNodeOff(long epoch, int position) {
- return files.contains(CheckpointFiles.nodeOffName(epoch, position));
+        return files.contains(CheckpointFiles.nodeOffName(epoch, position));
     }
 }

@@ -37,7 +37,7 @@ public record StoredJob(
         @Numbered(13) List<Checkpoint> checkpoint,
         @Numbered(14) List<PageFile> pageFiles,
         @Numbered(value = 15, optional = true) List<String> restartWarnings,
- @Numbered(16) List<StoredJob> parts) {
+        @Numbered(16) List<StoredJob> parts) {
 
     /** A file with pages and copied files, which the images of several checkpoints can use. */
     public record PageFile(
@@ -91,13 +91,21 @@ public record StoredJob(
                 home,
                 release,
                 seal,
-                List.of(facts), pageFiles, restartWarnings,
- parts.stream().map(part -> part.with(part.job.atNextHome())).toList());
+                List.of(facts),
+                pageFiles,
+                restartWarnings,
+                parts.stream().map(part -> part.with(part.job.atNextHome())).toList());
     }
 
-    /** Returns the label of the same image with another description of its job. The parts follow it to its Slurm job. */
+    /**
+     * Returns the label of the same image with another description of its job. The parts follow it to its Slurm job.
+     */
     public StoredJob with(Job changed) {
-        return with(changed, parts.stream().map(part -> part.with(part.job.inBatchJobOf(changed))).toList());
+        return with(
+                changed,
+                parts.stream()
+                        .map(part -> part.with(part.job.inBatchJobOf(changed)))
+                        .toList());
     }
 
     /** Returns this label of a first part with the labels of the further parts. */
@@ -119,7 +127,10 @@ public record StoredJob(
                 node,
                 release,
                 seal,
-                checkpoint, pageFiles, restartWarnings, further);
+                checkpoint,
+                pageFiles,
+                restartWarnings,
+                further);
     }
 
     /** The {@link ProcessTerms} of the job. */

@@ -56,7 +56,10 @@ public final class Fencing {
 
     private record Copy(String directory, int position, long epoch) {
         static Copy of(ListedCheckpoint checkpoint) {
-            return new Copy(checkpoint.entry().name(), checkpoint.label().job().position(), checkpoint.label().job().epoch());
+            return new Copy(
+                    checkpoint.entry().name(),
+                    checkpoint.label().job().position(),
+                    checkpoint.label().job().epoch());
         }
     }
 
@@ -129,7 +132,8 @@ public final class Fencing {
     /** The time of the directory stands for the last renewal. So the proof waits until the lease has ended. */
     private void storeProof(ListedCheckpoint checkpoint) {
         try {
-            moves.checkpoints().noteNodeOff(checkpoint.entry(), checkpoint.label().job().position());
+            moves.checkpoints()
+                    .noteNodeOff(checkpoint.entry(), checkpoint.label().job().position());
         } catch (IOException | RuntimeException e) {
             LOG.warn(
                     LogEvent.FILE_ERROR,

@@ -1,11 +1,10 @@
 package org.fulcrum.runtime.jobmanager.fence;
 
-import java.util.stream.Stream;
-import org.fulcrum.runtime.job.store.CheckpointFiles;
-
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.core.residency.FenceVerdict;
 import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 
@@ -22,20 +21,27 @@ public record ListedCheckpoint(
     /** Returns whether the job has died at the node of its label, and nothing proves that this node is off. */
     boolean lacksProof() {
         long epoch = entry.label().orElseThrow().job().epoch();
-        return (hasEnded || entry.hasExpired(epoch)) && !entry.hasNodeOff(epoch, label.job().position());
+        return (hasEnded || entry.hasExpired(epoch))
+                && !entry.hasNodeOff(epoch, label.job().position());
     }
 
     /**
-     * Returns this checkpoint as the home of each part sees it. Until the first checkpoint after a restart, the label does
-     * not know the homes of the further parts.
+     * Returns this checkpoint as the home of each part sees it. Until the first checkpoint after a restart, the label
+     * does not know the homes of the further parts.
      */
     public Stream<ListedCheckpoint> ofAllParts() {
-        boolean knowsHomes = label.checkpoint().getFirst().firstLog() != CheckpointFiles.firstNumberIn(label.job().epoch());
+        boolean knowsHomes = label.checkpoint().getFirst().firstLog()
+                != CheckpointFiles.firstNumberIn(label.job().epoch());
         return Stream.concat(
                 Stream.of(this),
                 label.parts().stream()
                         .filter(_ -> knowsHomes)
-                        .map(part -> new ListedCheckpoint(entry, part, new ImageLease(lease.stage(), lease.move(), part.node(), lease.renewal()), hasEnded, isOverdue)));
+                        .map(part -> new ListedCheckpoint(
+                                entry,
+                                part,
+                                new ImageLease(lease.stage(), lease.move(), part.node(), lease.renewal()),
+                                hasEnded,
+                                isOverdue)));
     }
 
     /**

@@ -23,9 +23,9 @@ public record FoundJob(List<JobRow> rows, List<String> unreported) {
 
     /** Searches for the further parts of a job. */
     public static FoundJob withParts(JobRow first, JobAccess site) {
- if (first.hasAllParts()) {
- return only(first);
- }
+        if (first.hasAllParts()) {
+            return only(first);
+        }
         List<JobRow> further = site.furtherParts(first).stream()
                 .filter(part -> !part.state().equals(JobRow.UNREACHABLE))
                 .toList();

@@ -80,8 +80,8 @@ public record JobRow(
     public static List<PartRow> partsOf(Job job, String state) {
         return IntStream.range(0, job.parts().size())
                 .filter(position -> job.position() == 0 || position == job.position())
-                .mapToObj(position -> new PartRow(
-                        job.parts().get(position).name(), job.idOfPart(position), state, "", 0, List.of()))
+                .mapToObj(position ->
+                        new PartRow(job.parts().get(position).name(), job.idOfPart(position), state, "", 0, List.of()))
                 .toList();
     }
 
@@ -104,7 +104,9 @@ public record JobRow(
 
     /** Returns whether this row is a checkpoint that has all parts of its job. No node reports these parts. */
     public boolean hasAllParts() {
-        return stored != null && parts.size() > 1 && parts.stream().allMatch(part -> part.state().equals(STORED));
+        return stored != null
+                && parts.size() > 1
+                && parts.stream().allMatch(part -> part.state().equals(STORED));
     }
 
     /** Returns the name for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */

@@ -1,11 +1,9 @@
 package org.fulcrum.runtime.lifecycle.ports;
 
-import java.util.function.Supplier;
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
@@ -15,6 +13,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.move.JobStorage;
 import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.JobOperation;
@@ -61,7 +60,7 @@ public record EngineTurns(JobController controller, JobMoves moves) implements J
             controller.awaitStep(job.id(), JobOperation.CHECKPOINT);
         }
         try {
- return checkpoint.get();
+            return checkpoint.get();
         } finally {
             controller.release(job.id(), JobOperation.CHECKPOINT);
         }

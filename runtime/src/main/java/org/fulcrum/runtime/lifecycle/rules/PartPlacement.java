@@ -1,13 +1,13 @@
 package org.fulcrum.runtime.lifecycle.rules;
 
-import java.util.Map;
-import java.util.function.Function;
-import java.util.Set;
-import java.util.List;
-import java.util.HashMap;
-import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Chooses the nodes for the further parts of a job that restarts. */
 public final class PartPlacement {
@@ -24,8 +24,8 @@ public final class PartPlacement {
     private PartPlacement() {}
 
     /**
-     * Returns the possible homes of each part, the best one first. Parts share a node only if no other one has room, and
-     * stay on their last homes if they can.
+     * Returns the possible homes of each part, the best one first. Parts share a node only if no other one has room,
+     * and stay on their last homes if they can.
      *
      * @param firstNode the node that builds the first part, which needs {@code firstBytes} there
      */

@@ -1,10 +1,8 @@
 package org.fulcrum.runtime.linux.network;
 
-import java.util.Map;
-import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
-
 import static org.fulcrum.runtime.abi.SocketFlags.AF_INET;
 import static org.fulcrum.runtime.abi.SocketFlags.AF_NETLINK;
+import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_TCP;
 import static org.fulcrum.runtime.abi.SocketFlags.IPPROTO_UDP;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_RAW;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
@@ -12,6 +10,7 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
@@ -160,7 +159,8 @@ public final class PacketFilter {
                     step(
                             steps,
                             "immediate",
-                            verdict -> verdict.putBig(1, 0).nest(2, data -> data.nest(2, code -> code.putBig(1, action))));
+                            verdict ->
+                                    verdict.putBig(1, 0).nest(2, data -> data.nest(2, code -> code.putBig(1, action))));
                 });
     }
 

@@ -165,7 +165,7 @@ final class Arrival implements JobSteps {
             return requeueInOrder(job, "its allocation has other numbers of nodes or CPUs than its parts need");
         }
         Optional<Ticket> ticket = present.filter(Ticket::isOpen);
- Optional<Reason> failure = attempt(job, ticket);
+        Optional<Reason> failure = attempt(job, ticket);
         if (failure.isEmpty()) {
             context.reached(SlurmFaultPoint.SLURM_RESUMED);
             if (ticket.isPresent()) {
@@ -272,7 +272,9 @@ final class Arrival implements JobSteps {
             MoveResult result = context.images()
                     .resumeInAllocation(
                             jobId,
-                            ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE)).isPresent(), context.peers().presentNodesOf(job));
+                            ticket.filter(found -> found.flags().contains(Ticket.Flag.FORCE))
+                                    .isPresent(),
+                            context.peers().presentNodesOf(job));
             return result instanceof MoveResult.Refused(List<Reason> reasons)
                     ? Optional.of(reasons.getFirst())
                     : Optional.of(Obstacle.TARGET.blocker(result.describe())).filter(_ -> !result.succeeded());

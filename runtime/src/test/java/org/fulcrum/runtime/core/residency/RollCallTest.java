@@ -1,21 +1,22 @@
 package org.fulcrum.runtime.core.residency;
 
-import java.util.List;
-import java.util.Optional;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.util.Deque;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 
 /**
- * Visits all states of the guards of two parts, in ticks of one second. Each message may be delayed for any time, and the
- * further part may die at any time. {@link LeaseExpiryTest} shows that no node restarts the job before the timeout has
- * passed since the start of the last renewal.
+ * Visits all states of the guards of two parts, in ticks of one second. Each message may be delayed for any time, and
+ * the further part may die at any time. {@link LeaseExpiryTest} shows that no node restarts the job before the timeout
+ * has passed since the start of the last renewal.
  */
 class RollCallTest {
 
@@ -52,13 +53,19 @@ class RollCallTest {
                 case NONE -> all.add(new State(now, Message.CALL, renewedAt, deadline, presentAt));
                 case CALL -> {
                     if (furtherPartRuns()) {
-                        all.add(new State(now, Message.PRESENT, renewedAt, deadline == NONE ? now + TIMEOUT : deadline, now));
+                        all.add(new State(
+                                now, Message.PRESENT, renewedAt, deadline == NONE ? now + TIMEOUT : deadline, now));
                     }
                 }
                 case PRESENT -> all.add(new State(now, Message.RENEWED, now, deadline, presentAt));
                 case RENEWED -> {
                     if (furtherPartRuns()) {
-                        all.add(new State(now, Message.NONE, renewedAt, (countsFromAnswer ? presentAt : now) + TIMEOUT, presentAt));
+                        all.add(new State(
+                                now,
+                                Message.NONE,
+                                renewedAt,
+                                (countsFromAnswer ? presentAt : now) + TIMEOUT,
+                                presentAt));
                     }
                 }
             }

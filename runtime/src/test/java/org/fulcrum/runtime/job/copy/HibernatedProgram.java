@@ -164,7 +164,8 @@ final class HibernatedProgram implements AutoCloseable {
                     writer.finish(),
                     List.of(),
                     List.of(),
-                    List.of(), List.of());
+                    List.of(),
+                    List.of());
         } finally {
             members.forEach(FrozenMember::leaveWaiting);
             members.forEach(member -> member.id().signal(SIGKILL));

@@ -160,11 +160,11 @@ final class GuardedProgram implements AutoCloseable {
     }
 
     /** Begins a log whose checkpoint is not committed. Returns whether the log is whole. */
- boolean beginLog() {
- return guard.beginLog(++log);
- }
+    boolean beginLog() {
+        return guard.beginLog(++log);
+    }
 
- /** Begins a log while the program waits. Returns its number. */
+    /** Begins a log while the program waits. Returns its number. */
     long checkpoint() {
         assertTrue(beginLog() && guard.protect(), () -> guard.state().cause());
         return log;

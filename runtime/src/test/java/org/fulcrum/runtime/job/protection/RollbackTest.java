@@ -343,14 +343,15 @@ class RollbackTest {
             quoteCharacter = '"',
             value = {
                 "open('large', 'w') | exceeds checkpoint.copy.limit",
- "open('huge', 'r+') | exceeds checkpoint.copy.limit",
+                "open('huge', 'r+') | exceeds checkpoint.copy.limit",
                 "changes.libc.syscall(206, 1, bytes(8)) | native AIO",
                 "changes.libc.renameat2(-100, b'small', -100, b'large', 2) | it exchanges"
             })
     void changeOutsideOfTheGuaranteeWithdrawsTheCheckpoint(String statement, String cause, @TempDir Path base)
             throws IOException {
         try (GuardedProgram program = new GuardedProgram(base, base)) {
-            program.run("open('small', 'w').close(); open('large', 'w').truncate(" + 2 * GuardedProgram.COPY_LIMIT_BYTES + "); open('huge', 'w').truncate(" + 17 * GuardedProgram.COPY_LIMIT_BYTES + ")");
+            program.run("open('small', 'w').close(); open('large', 'w').truncate(" + 2 * GuardedProgram.COPY_LIMIT_BYTES
+                    + "); open('huge', 'w').truncate(" + 17 * GuardedProgram.COPY_LIMIT_BYTES + ")");
             program.checkpoint();
             program.run(statement);
             Guard.State state = program.guard.state();
@@ -368,7 +369,8 @@ class RollbackTest {
             program.run("import os; large = open('large', 'wb+', buffering=0); large.truncate(" + 2 * limit + ")");
             long log = program.checkpoint();
             for (long bytes : List.of(100L, limit + 1, 200L, 70_000L)) {
-                program.run("os.pwrite(large.fileno(), os.urandom(" + bytes + "), 65000); os.pwrite(large.fileno(), b'tail', os.path.getsize('large'))");
+                program.run("os.pwrite(large.fileno(), os.urandom(" + bytes
+                        + "), 65000); os.pwrite(large.fileno(), b'tail', os.path.getsize('large'))");
                 log = program.checkpoint();
             }
             SortedMap<String, String> before = program.tree();

@@ -1,11 +1,11 @@
 package org.fulcrum.runtime.lifecycle.rules;
 
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import org.fulcrum.runtime.lifecycle.rules.PartPlacement.Need;
 import org.fulcrum.runtime.lifecycle.rules.PartPlacement.Room;
+import org.junit.jupiter.api.Test;
 
 class PartPlacementTest {
 

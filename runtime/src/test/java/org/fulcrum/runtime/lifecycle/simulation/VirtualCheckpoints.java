@@ -1,7 +1,5 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
-import org.fulcrum.runtime.job.store.CheckpointPeers;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +10,7 @@ import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;

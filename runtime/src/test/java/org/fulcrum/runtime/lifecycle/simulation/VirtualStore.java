@@ -51,7 +51,8 @@ final class VirtualStore {
                     new StoredJob.Seal(new byte[0], 1, new byte[0]),
                     checkpoint,
                     List.of(),
-                    List.of(), List.of()));
+                    List.of(),
+                    List.of()));
         }
 
         StoreEntry entry() {

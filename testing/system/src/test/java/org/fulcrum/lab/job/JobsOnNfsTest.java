@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
@@ -66,6 +68,21 @@ class JobsOnNfsTest {
             sys.exit(5)" 5<>$CONTROL/writer
             """;
 
+    /** Step N waits for the file goN in the directory $1. */
+    private static final String PARTS = """
+            set -e
+            for i in 1 2; do echo "old $i" >old$i; done
+            coproc FURTHER { ssh n1 "cd $PWD; exec 3>open; echo; while read -r i; do mv old\\$i new\\$i; echo made \\$i >made\\$i; echo \\$i >&3; echo; done; exec 3>&-"; }
+            read -r <&${FURTHER[0]}; echo $FULCRUM_JOB >$1/id; mv $1/id $1/started
+            for i in 1 2; do
+              until [ -e $1/go$i ]; do sleep 0.2; done
+              : >new$i; echo $i >&${FURTHER[1]}; read -r <&${FURTHER[0]}
+              cat new$i made$i; echo used >new$i; touch $1/done$i
+            done
+            until [ -e $1/go ]; do sleep 0.2; done
+            exec {FURTHER[1]}>&-; wait
+            """;
+
     /** Starts a lab in which n1 and n2 are virtual machines. Their emulated processors need a longer lease. */
     private static Lab up() {
         List<String> words = new ArrayList<>();
@@ -115,6 +132,57 @@ class JobsOnNfsTest {
                 assertEquals(
                         1, lab.exec("n1", "pgrep", "--uid", "nobody", "python3").status());
             }
+        }
+    }
+
+    /**
+     * The parts rename and overwrite each other's files, and read what the other one has just created. The further part
+     * is cut off with dirty pages.
+     */
+    @Test
+    void jobWithTwoPartsRestartsWithItsFiles() throws IOException {
+        try (Lab lab = up()) {
+            String client = CLIENT.replace("n1", "n2");
+            run(lab, "n2", SERVER + "mkdir -m 1777 /tmp/export/store\n" + client);
+            run(lab, "n1", client);
+            lab.fulcrum("n3", "cordon", "n3").requireSuccess();
+            Path control = Files.createTempDirectory(lab.stateDirectory(), "control");
+            Files.setPosixFilePermissions(control, PosixFilePermissions.fromString("rwxrwxrwx"));
+            Files.writeString(control.resolve("job.sh"), PARTS);
+            run(
+                    lab,
+                    "n2",
+                    "cd /mnt; setpriv --reuid=nobody --regid=nogroup --clear-groups sh -ec 'mkdir job; cd job; setsid -f sh -c \"exec fulcrum run"
+                            + " --nodes n2,n1 --protect 1h --protect-except " + control + " -- bash " + control
+                            + "/job.sh " + control
+                            + " >out 2>&1\" </dev/null >/dev/null 2>&1'");
+            Consumer<String> await = name -> Waits.until(
+                    "the job creates " + name,
+                    RESTART_TIMEOUT,
+                    () -> Files.exists(control.resolve(name)),
+                    () -> onServer(lab, "job/out"));
+            Supplier<String> jobs = () -> lab.exec("n2", "fulcrum", "jobs").text();
+            await.accept("started");
+            Waits.until(
+                    "the job has a checkpoint",
+                    RESTART_TIMEOUT,
+                    () -> jobs.get().contains("last checkpoint"),
+                    jobs::get);
+            String id = Files.readString(control.resolve("started")).strip();
+            Files.createFile(control.resolve("go1"));
+            await.accept("done1");
+            lab.exec("n2", "fulcrum", "checkpoint", id).requireSuccess();
+            Files.createFile(control.resolve("go2"));
+            await.accept("done2");
+            Files.delete(control.resolve("done2"));
+
+            setLink(lab, "down");
+            await.accept("done2");
+            Files.createFile(control.resolve("go"));
+            assertEquals(0, lab.exec("n2", "fulcrum", "wait", id).status());
+            assertEquals(
+                    List.of("old 1\nmade 1\nold 2\nmade 2\n", "1\n2\n"),
+                    List.of(onServer(lab, "job/out"), onServer(lab, "job/open")));
         }
     }
 

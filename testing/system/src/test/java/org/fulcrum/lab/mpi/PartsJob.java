@@ -79,10 +79,10 @@ final class PartsJob implements AutoCloseable {
     }
 
     Path file(String name) {
- return directory.resolve(name);
- }
+        return directory.resolve(name);
+    }
 
- /** Returns the text of a file in the job's directory; empty if there is none. */
+    /** Returns the text of a file in the job's directory; empty if there is none. */
     String text(String name) {
         try {
             return Files.exists(directory.resolve(name))
@@ -126,7 +126,13 @@ final class PartsJob implements AutoCloseable {
     }
 
     void awaitProtected() {
-        Waits.until("the job has a checkpoint", TIMEOUT, () -> listed("id", id).filter(job -> job.get("checkpoint").isJsonObject()).isPresent(), () -> listed("id", id) + text("err"));
+        Waits.until(
+                "the job has a checkpoint",
+                TIMEOUT,
+                () -> listed("id", id)
+                        .filter(job -> job.get("checkpoint").isJsonObject())
+                        .isPresent(),
+                () -> listed("id", id) + text("err"));
     }
 
     /** Writes a checkpoint. Repeats the order while the job is in a short-lived state. */
@@ -156,10 +162,10 @@ final class PartsJob implements AutoCloseable {
      * state.
      */
     void move(String part, String node) {
- whenNotBusy(() -> migrate(part, node));
- }
+        whenNotBusy(() -> migrate(part, node));
+    }
 
- private static void whenNotBusy(Supplier<Lab.CommandResult> order) {
+    private static void whenNotBusy(Supplier<Lab.CommandResult> order) {
         AtomicReference<Lab.CommandResult> result = new AtomicReference<>();
         Waits.until(
                 "the job is not busy",

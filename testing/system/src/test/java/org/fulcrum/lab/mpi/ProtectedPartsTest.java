@@ -1,33 +1,34 @@
 package org.fulcrum.lab.mpi;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.stream.Collectors;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.AfterAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.nio.file.Files;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
-import java.util.ArrayList;
 import java.io.UncheckedIOException;
-import org.junit.jupiter.api.Tag;
-import org.fulcrum.lab.Waits;
-import java.util.regex.Pattern;
-import org.fulcrum.testing.SecondTier;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.TestInstance;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Mpi;
-import java.nio.charset.StandardCharsets;
+import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
-import java.nio.file.Path;
-
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets protected jobs with parts on n1 and n2 lose a node. n3 gives the orders. */
 @ToleratesLoad
@@ -42,8 +43,8 @@ class ProtectedPartsTest {
     private static final String OPTIONS = "--nodes n1,n2 --protect 1h";
 
     /**
-     * In step N, the second part renames an old file onto a new one, which the first part then overwrites. Both append to
-     * one log, and the second part keeps its own file open. The step waits for the file goN.
+     * In step N, the second part renames an old file onto a new one, which the first part then overwrites. Both append
+     * to one log, and the second part keeps its own file open. The step waits for the file goN.
      */
     private static final String STEPS = """
             set -e
@@ -87,8 +88,8 @@ class ProtectedPartsTest {
     private PartsJob start() throws IOException {
         PartsJob job = new PartsJob(lab, "n3", OPTIONS, STEPS);
         job.awaitFile("ready");
- job.awaitProtected();
- step(job, 1);
+        job.awaitProtected();
+        step(job, 1);
         job.checkpoint();
         step(job, 2);
         return job;
@@ -173,13 +174,20 @@ class ProtectedPartsTest {
     @Test
     void otherWriterOfAFileThatAFurtherPartHasOpenKeepsTheJobStored() throws IOException {
         try (PartsJob job = start()) {
-            Path log = Path.of(lab.exec("n1", "sh", "-c", "ls -d $0/checkpoints/*/$1-*/undo/*[0-9]", lab.stateDirectory().toString(), job.id())
+            Path log = Path.of(lab.exec(
+                            "n1",
+                            "sh",
+                            "-c",
+                            "ls -d $0/checkpoints/*/$1-*/undo/*[0-9]",
+                            lab.stateDirectory().toString(),
+                            job.id())
                     .requireSuccess()
                     .lines()
                     .toList()
                     .getLast());
             Waits.until("the guards have noticed the other writer", PartsJob.TIMEOUT, () -> {
-                lab.exec("n3", "sh", "-c", "echo other >>$0", job.file("open").toString()).requireSuccess();
+                lab.exec("n3", "sh", "-c", "echo other >>$0", job.file("open").toString())
+                        .requireSuccess();
                 return countOf(job.file("open").toString(), log) > 8;
             });
             cutPower("n2");
@@ -203,12 +211,36 @@ class ProtectedPartsTest {
     @Test
     void localFileOfAFurtherPartEndsTheProtection() throws IOException {
         lab.exec("n2", "install", "-d", "-m", "1777", "/run/fulcrum/local").requireSuccess();
-        String script = "until [ -e go1 ]; do sleep 0.05; done; ssh n2 touch /run/fulcrum/local/file; touch done1; until [ -e go ]; do sleep 0.05; done";
+        String script =
+                "until [ -e go1 ]; do sleep 0.05; done; ssh n2 touch /run/fulcrum/local/file; touch done1; until [ -e go ]; do sleep 0.05; done";
         try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, script)) {
             job.awaitProtected();
             step(job, 1);
             awaitEvent(job, "/run/fulcrum/local/file, which is a local file");
             assertEquals("", job.finish());
+        }
+    }
+
+    /** The same command runs twice, first without a disturbance. */
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void lammpsWritesTheDumpsOfAnUndisturbedRun(String node) throws IOException {
+        String script = """
+                set -e
+                sed '/^run/i dump 1 all atom 100 dump.*\\ndump 2 all atom 100 all.dump' %s/melt.lammps >in
+                melt() { mkdir $1; cd $1; mpirun --map-by node -n 2 lmp -in ../in -var cells 8 -var steps 3000 -screen none; cd ..; }
+                melt undisturbed; melt disturbed; diff -r -x log.lammps undisturbed disturbed
+                ls disturbed | wc -l; grep -c '^ *3000 ' disturbed/log.lammps
+                """.formatted(Files.setPosixFilePermissions(
+                Mpi.OPEN_MPI_4.installIn(lab), PosixFilePermissions.fromString("rwxr-xr-x")));
+        try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, script)) {
+            job.awaitFile("disturbed/dump.100");
+            job.checkpoint();
+            job.awaitFile("disturbed/dump.1500");
+            cutPower(node);
+            awaitRestart(job);
+            assertEquals("33\n1", job.finish());
         }
     }
 
@@ -218,7 +250,8 @@ class ProtectedPartsTest {
     void noMessageOfMpiIsLostOrRepeated(Mpi mpi, String command, String node) throws IOException {
         assumeTrue(mpi.isAvailable(), mpi + " requires micromamba");
         String launcher = mpi == Mpi.MPICH ? command.replace("mpirun", mpi.command("mpirun")) : command;
-        try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, PartsJob.exchange(launcher + " -n 2", mpi.installIn(lab)))) {
+        try (PartsJob job =
+                new PartsJob(lab, "n3", OPTIONS, PartsJob.exchange(launcher + " -n 2", mpi.installIn(lab)))) {
             job.awaitText("err", "exchange:");
             job.checkpoint();
             job.checkpoint();
