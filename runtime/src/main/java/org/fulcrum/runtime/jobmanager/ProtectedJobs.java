@@ -115,7 +115,7 @@ public final class ProtectedJobs {
             Optional<Protection> wanted = wantedBy(job);
             Optional<RunningJob.Checkpoints> checkpoints = wanted.flatMap(protection -> checkpointsOf(job, protection));
             ports.controller().observe(job, running -> running.withCheckpoints(checkpoints));
-            hasWork |= wanted.isPresent();
+            hasWork |= wanted.isPresent() || job.isProtected();
         }
         if (ports.moves().checkpoints().tendGuards()) {
             store.checkSoon();
