@@ -55,7 +55,6 @@ static bool find_targets(const struct hello *hello, const struct request *reques
 	bool is_found = true;
 
 	for (size_t i = 0; i < count; i++) {
-		theirs[i].path[PATH_MAX - 1] = '\0';
 		own[i] = theirs[i];
 		if (theirs[i].state < TARGET_ABSENT)
 			continue;
@@ -102,6 +101,16 @@ static bool is_valid(const struct request *request)
 	return request->data_bytes == (has_two ? 2 : 1) * sizeof(struct target);
 }
 
+/* Any process of the job could have sent these targets. */
+static bool are_valid(const struct target *targets, size_t count)
+{
+	for (const struct target *target = targets; target < targets + count; target++)
+		if ((unsigned)target->state > TARGET_NAMELESS || memchr(target->path, '\0', PATH_MAX) == NULL ||
+		    (target->state != TARGET_IGNORED && *target->path != '/'))
+			return false;
+	return true;
+}
+
 void further_calls_serve(int connection, const struct hello *hello)
 {
 	bool is_open = parts_send(connection, &(char){ROLL_PRESENT}, 1);
@@ -117,7 +126,7 @@ void further_calls_serve(int connection, const struct hello *hello)
 			undo_log_give_up("%s", (const char *)data);
 		else if (is_open && request.kind == REQUEST_REPORT)
 			take_report(hello->position, &request, &data);
-		else if (is_open && undo_log_is_whole())
+		else if (is_open && (is_open = are_valid(data, request.data_bytes / sizeof(struct target))) && undo_log_is_whole())
 			answer = serve_target(hello, &request, data);
 		running_calls_end_waiting();
 		pthread_mutex_unlock(&changes_lock);

@@ -201,8 +201,6 @@ bool target_of_other_node(struct target *target)
 {
 	ino_t directory = target->directory.st_ino, file = target->status.st_ino;
 
-	if (*target->path != '/')
-		return false;
 	if (!find_directory(target, directory)) {
 		caches_refresh_parents(target->path);
 		if (!find_directory(target, directory))

@@ -111,7 +111,8 @@ static bool owns_offset(int fd, bool writes)
 	for (pid_t other; owns && (other = next_number(processes)) >= 0;) {
 		bool shares = other != getpid() && shares_offset(fd, other, &visible);
 
-		owns = other == getppid() ? visible && (!shares || (!writes && parent_only_waits())) : !shares;
+		/* The parent of an orphan is hidden, but it has not opened the file. */
+		owns = other == getppid() && !(prefers_files && other == 1) ? visible && (!shares || (!writes && parent_only_waits())) : !shares;
 	}
 	if (processes != NULL)
 		closedir(processes);

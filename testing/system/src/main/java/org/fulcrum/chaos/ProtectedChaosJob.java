@@ -24,7 +24,7 @@ final class ProtectedChaosJob {
     private static final String START = """
             install -d -o 61000 "$0" && cd "$0" && chown -R 61000 "$1" && chmod 755 "$1" && umask 22 &&
               setpriv --reuid 61000 --regid 61000 --clear-groups setsid -f sh -c \\
-                'exec fulcrum run $1 --protect 3s --protect-except "$0" -- /usr/bin/python3 -I "$0/files.py" "$0" >out 2>&1' "$1" "$2" </dev/null >/dev/null 2>&1
+                'HOME=$0 exec fulcrum run $1 --protect 3s --protect-except "$0" -- /usr/bin/python3 -I "$0/files.py" "$0" >out 2>&1' "$1" "$2" </dev/null >/dev/null 2>&1
             """;
 
     private static final String COMPARE = """

@@ -206,6 +206,9 @@ public final class CheckpointDestination extends ImageDestination {
         } catch (CheckpointPeers.NotCommitted e) {
             written.setKept(false);
             throw e;
+        } catch (JobRefused e) {
+            requireWhole(guard.sync()); // only the first guard knows why the log has ended
+            throw e;
         }
         context.guards()
                 .noteCheckpoint(

@@ -18,7 +18,8 @@ import org.fulcrum.runtime.security.SealKeys;
  * {@link StoredJob} under AES-GCM. The seal also covers the name of the directory. Thread-safe.
  */
 final class Labels {
-    static final int MAX_BYTES = 1 << 20;
+    /** A checkpoint of several parts has up to about 30 KiB per part. */
+ static final int MAX_BYTES = 8 << 20;
 
     private static final String FORMAT = "fulcrum-checkpoint ";
     private static final byte[] FIRST_LINE = (FORMAT + "1\n").getBytes(StandardCharsets.US_ASCII);
@@ -42,6 +43,9 @@ final class Labels {
         try {
             byte[] sealed =
                     cipher(Cipher.ENCRYPT_MODE, key, head, directoryName).doFinal(NumberedCodec.encode(job));
+            if (HEAD_BYTES + sealed.length > MAX_BYTES) {
+                throw new IllegalStateException("the job's label exceeds " + (MAX_BYTES >> 20) + " MiB");
+            }
             return ByteBuffer.allocate(HEAD_BYTES + sealed.length)
                     .put(head)
                     .put(sealed)
