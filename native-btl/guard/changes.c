@@ -88,7 +88,7 @@ static void save_blocks(const struct target *target, struct file *file, off_t fi
 		if (tfind(key, &file->blocks, compare_numbers) != NULL)
 			continue;
 		require(tsearch(key, &file->blocks, compare_numbers));
-		fd = fd < 0 ? open(target->path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC) : fd;
+		fd = fd < 0 ? target_open_current(target, first * BLOCK_BYTES, (end - first) * BLOCK_BYTES) : fd;
 		length = fd < 0 ? -1 : pread(fd, bytes, BLOCK_BYTES, block * BLOCK_BYTES);
 		if (length < 0)
 			give_up_saving(target->path);
@@ -233,7 +233,7 @@ static void before_link(struct target *target, const struct target *name)
 
 static bool copy_content(const struct file *file, const struct target *name, const char *place)
 {
-	int from = open(name->path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC), to = open(place, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	int from = target_open_current(name, 0, 0), to = open(place, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	bool has_own_tail = file->has_status && file->old_size < name->status.st_size && file->other_writes == 0;
 	off_t left = has_own_tail ? file->old_size : name->status.st_size;
 	ssize_t sent = from < 0 || to < 0 || !may_copy(name->path, left) ? -1 : 1;

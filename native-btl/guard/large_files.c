@@ -122,7 +122,7 @@ static bool make_copy(int source, const char *place, off_t bytes)
 /* A rollback undoes the last record first. So the blocks that differ overwrite those of the copy. */
 int64_t large_file_save(const struct target *file, uint64_t serial, off_t bytes, int64_t max_changed_bytes)
 {
-	int source = open(file->path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	int source = target_open_current(file, 0, 0);
 	struct copy *copy;
 	char *place;
 	off_t usable = -1;

@@ -139,12 +139,17 @@ bool target_is_local(const struct target *target)
 	       type == ZFS_MAGIC || type == TMPFS_MAGIC || type == RAMFS_MAGIC || type == OVERLAYFS_SUPER_MAGIC;
 }
 
+static bool may_be_stale(dev_t device)
+{
+	return type_of(device) == NFS_SUPER_MAGIC || target_has_timed_caches(device);
+}
+
 /* The directory of the target must be known. */
 static void refresh_name(const struct target *target)
 {
 	dev_t device = target->directory.st_dev;
 
-	if (type_of(device) == NFS_SUPER_MAGIC || target_has_timed_caches(device))
+	if (may_be_stale(device))
 		caches_refresh(target->path, target_has_timed_caches(device));
 }
 
@@ -245,6 +250,16 @@ bool target_exists_on_server(const char *path)
 	struct statx status;
 
 	return ask_server(DIRECTORY_OF(path), &status) && ask_server(path, &status);
+}
+
+/* A client that writes a file itself can miss the writes of other clients, and then keeps its cached pages. */
+int target_open_current(const struct target *target, off_t from, off_t bytes)
+{
+	int fd = open(target->path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+	if (fd >= 0 && caches_are_enabled() && may_be_stale(target->status.st_dev))
+		posix_fadvise(fd, from, bytes, POSIX_FADV_DONTNEED);
+	return fd;
 }
 
 bool target_has_name(const struct target *target)

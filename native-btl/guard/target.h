@@ -52,6 +52,9 @@ bool target_has_timed_caches(dev_t device);
 /* Makes NFS check the cached names in the directory of a path again, if that directory has changed. */
 void target_refresh_directory(const char *path);
 
+/* Opens a present file in order to read a range as its server has it. With 0 bytes, the range has no end. */
+int target_open_current(const struct target *target, off_t from, off_t bytes);
+
 /* Replaces the status of a present file by that of its server. */
 void target_refresh(struct target *target);
 

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.job.protection;
 
+import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_DONTNEED;
+
 import static org.fulcrum.runtime.abi.FileControl.F_OFD_GETLK;
 import static org.fulcrum.runtime.abi.FileControl.F_UNLCK;
 import static org.fulcrum.runtime.abi.FileControl.F_WRLCK;
@@ -46,6 +48,9 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
         if (fd == -Errno.EACCES) {
             status(path).ifPresent(file -> agent.call(Nr.CHMOD, path, file.mode() & S_IALLUGO | 0600));
             fd = agent.call(Nr.OPEN, path, flags | O_NOFOLLOW | O_NONBLOCK, 0600);
+        }
+        if (fd >= 0 && FileCalls.mayBeStale(agent, path)) { // this node may have run one of several parts of the job
+            agent.call(Nr.FADVISE64, fd, 0, 0, POSIX_FADV_DONTNEED);
         }
         return (int) Kernel.check(fd, "opening " + path);
     }
