@@ -21,6 +21,7 @@
 #include "call_source.h"
 #include "calls.h"
 #include "changes.h"
+#include "file_systems.h"
 #include "first_guard.h"
 #include "forwarding.h"
 #include "holders.h"
@@ -129,7 +130,7 @@ static void begin_log(const char *number)
 static bool sync_files(bool commits)
 {
 	static _Atomic int error;
-	int result = target_sync();
+	int result = file_systems_sync();
 
 	error = result != 0 ? result : error;
 	if (error == 0 || !commits)
@@ -154,7 +155,7 @@ bool guard_sync_part(void)
 static __attribute__((noreturn)) void end(void)
 {
 	await_input(GUARD_KEEPER, INT32_MAX);
-	state->has_synced_end = part_count > 1 && state->is_protected && target_sync() == 0;
+	state->has_synced_end = part_count > 1 && state->is_protected && file_systems_sync() == 0;
 	_exit(EXIT_SUCCESS);
 }
 

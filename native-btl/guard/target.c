@@ -16,29 +16,19 @@
 #include <unistd.h>
 
 #include "caches.h"
+#include "file_systems.h"
 #include "node_paths.h"
 #include "processes.h"
 #include "support.h"
 #include "undo_log.h"
 
-enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1, FUSE_MAGIC = 0x65735546, BEEGFS_MAGIC = 0x19830326, ZFS_MAGIC = 0x2fc12fc1 };
+enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1 };
 
 #define DIRECTORY_OF(path) strndupa(path, (size_t)(strrchr(path, '/') - (path) + 1))
 
 static const char deleted_mark[] = " (deleted)";
 static char *ignored;
 static size_t ignored_bytes;
-
-/*
- * The list only grows, because write(2) can change a file long after its last held call. It has paths instead of
- * descriptors, so that the guard keeps no file system busy.
- */
-static struct file_system {
-	struct file_system *next;
-	dev_t device;
-	long type;
-	char directory[PATH_MAX];
-} *_Atomic file_systems;
 
 void target_ignore(const char *path)
 {
@@ -96,52 +86,9 @@ static bool is_same(const struct stat *a, const struct stat *b)
 	return a->st_dev == b->st_dev && a->st_ino == b->st_ino;
 }
 
-static struct file_system *file_system_of(dev_t device)
-{
-	struct file_system *known = file_systems;
-
-	while (known != NULL && known->device != device)
-		known = known->next;
-	return known;
-}
-
-static void note_file_system(dev_t device, const char *directory)
-{
-	struct file_system *known;
-	struct statfs system;
-
-	if (file_system_of(device) != NULL)
-		return;
-	known = require(malloc(sizeof(*known)));
-	*known = (struct file_system){.next = file_systems, .device = device};
-	known->type = statfs(*directory ? directory : "/", &system) == 0 ? system.f_type : 0;
-	strcpy(known->directory, directory);
-	file_systems = known;
-}
-
-static long type_of(dev_t device)
-{
-	const struct file_system *system = file_system_of(device);
-
-	return system == NULL ? 0 : system->type;
-}
-
-bool target_has_timed_caches(dev_t device)
-{
-	return type_of(device) == FUSE_MAGIC || type_of(device) == BEEGFS_MAGIC;
-}
-
 bool target_is_local(const struct target *target)
 {
-	long type = type_of(target->state == TARGET_NAMELESS ? target->status.st_dev : target->directory.st_dev);
-
-	return type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC || type == BTRFS_SUPER_MAGIC || type == F2FS_SUPER_MAGIC ||
-	       type == ZFS_MAGIC || type == TMPFS_MAGIC || type == RAMFS_MAGIC || type == OVERLAYFS_SUPER_MAGIC;
-}
-
-static bool may_be_stale(dev_t device)
-{
-	return type_of(device) == NFS_SUPER_MAGIC || target_has_timed_caches(device);
+	return file_system_is_local(target->state == TARGET_NAMELESS ? target->status.st_dev : target->directory.st_dev);
 }
 
 /* The directory of the target must be known. */
@@ -149,34 +96,8 @@ static void refresh_name(const struct target *target)
 {
 	dev_t device = target->directory.st_dev;
 
-	if (may_be_stale(device))
-		caches_refresh(target->path, target_has_timed_caches(device));
-}
-
-/* Returns whether an errno of a lookup describes the path, and not a failure of the storage. */
-static bool is_of_path(int error)
-{
-	return error == ENOENT || error == ENOTDIR || error == EACCES || error == ELOOP || error == ENAMETOOLONG;
-}
-
-int target_sync(void)
-{
-	int error = 0;
-
-	for (const struct file_system *known = file_systems; known != NULL; known = known->next) {
-		char path[PATH_MAX];
-		int fd;
-
-		/* The job may have removed the directory. */
-		strcpy(path, known->directory);
-		while ((fd = open(*path ? path : "/", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0 && *path && is_of_path(errno))
-			*strrchr(path, '/') = '\0';
-		if (fd < 0 || syncfs(fd) != 0)
-			error = errno;
-		if (fd >= 0)
-			close(fd);
-	}
-	return error;
+	if (file_system_may_be_stale(device))
+		caches_refresh(target->path, file_system_has_timed_caches(device));
 }
 
 void target_of_node(struct target *target, const char *path)
@@ -185,7 +106,7 @@ void target_of_node(struct target *target, const char *path)
 	target->state = TARGET_IGNORED;
 	if (stat(DIRECTORY_OF(path), &target->directory) != 0)
 		return;
-	if (caches_are_enabled() && type_of(target->directory.st_dev) == NFS_SUPER_MAGIC)
+	if (caches_are_enabled() && file_system_is_nfs(target->directory.st_dev))
 		target_refresh_directory(path);
 	target->state = lstat(path, &target->status) == 0 ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
 }
@@ -197,7 +118,7 @@ static bool find_directory(struct target *target, ino_t inode)
 	if (stat(directory, &target->directory) != 0 || (target->directory.st_ino != inode && target->state != TARGET_NAMELESS))
 		return false;
 	directory[strlen(directory) - 1] = '\0';
-	note_file_system(target->directory.st_dev, directory);
+	file_system_note(target->directory.st_dev, directory);
 	return true;
 }
 
@@ -257,7 +178,7 @@ int target_open_current(const struct target *target, off_t from, off_t bytes)
 {
 	int fd = open(target->path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 
-	if (fd >= 0 && caches_are_enabled() && may_be_stale(target->status.st_dev))
+	if (fd >= 0 && caches_are_enabled() && file_system_may_be_stale(target->status.st_dev))
 		posix_fadvise(fd, from, bytes, POSIX_FADV_DONTNEED);
 	return fd;
 }
@@ -280,17 +201,15 @@ int64_t target_birth(const struct target *target)
 	return status.stx_btime.tv_sec * SECOND_NANOS + status.stx_btime.tv_nsec;
 }
 
-/* The handle of a file on FUSE changes when the kernel drops the inode from its cache. */
 uint64_t target_generation(const struct target *target)
 {
-	const struct file_system *system = file_system_of(target->status.st_dev);
 	struct file_handle *handle = alloca(sizeof(*handle) + MAX_HANDLE_SZ);
 	uint64_t hash = 0xcbf29ce484222325; /* FNV-1a */
 	struct stat after;
 	int mount;
 
 	handle->handle_bytes = MAX_HANDLE_SZ;
-	if (system == NULL || system->type == FUSE_MAGIC || name_to_handle_at(AT_FDCWD, target->path, handle, &mount, 0) != 0)
+	if (!file_system_has_stable_handles(target->status.st_dev) || name_to_handle_at(AT_FDCWD, target->path, handle, &mount, 0) != 0)
 		return 0;
 	for (unsigned i = 0; i < handle->handle_bytes; i++)
 		hash = (hash ^ handle->f_handle[i]) * 0x100000001b3;
@@ -307,7 +226,7 @@ static void complete(struct target *target, int opened, const struct stat *expec
 	*slash = '\0';
 	has_directory = stat(*target->path ? target->path : "/", &target->directory) == 0;
 	if (has_directory)
-		note_file_system(target->directory.st_dev, target->path);
+		file_system_note(target->directory.st_dev, target->path);
 	*slash = '/';
 	if (has_directory)
 		refresh_name(target);

@@ -46,9 +46,6 @@ bool target_may_change_directory(const struct target *name);
 /* Returns whether a target is on a disk of this node, or in its memory. */
 bool target_is_local(const struct target *target);
 
-/* Returns whether a file system that had a target has caches that only time ends. */
-bool target_has_timed_caches(dev_t device);
-
 /* Makes NFS check the cached names in the directory of a path again, if that directory has changed. */
 void target_refresh_directory(const char *path);
 
@@ -69,8 +66,5 @@ int64_t target_birth(const struct target *target);
 
 /* Returns a number in which the files with one inode number differ; 0 if it is unknown. Valid only on this node. */
 uint64_t target_generation(const struct target *target);
-
-/* Waits until the file systems of all targets so far have stored their data. Returns 0 or an errno. Thread-safe. */
-int target_sync(void);
 
 #endif

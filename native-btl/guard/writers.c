@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "caches.h"
+#include "file_systems.h"
 #include "further_calls.h"
 #include "holders.h"
 #include "running_calls.h"
@@ -336,7 +337,7 @@ static void scan_further_parts(void)
 		if (watch->file != NULL && writers_include_further_part(watch->writers) && (watch->calls > 0 || further_parts_hold(watch->file->inode)))
 			watch->elsewhere_until_millis = INT64_MAX;
 		else if (watch->file != NULL && watch->elsewhere_until_millis == INT64_MAX)
-			watch->elsewhere_until_millis = target_has_timed_caches(watch->file->device) ? now_millis() + CACHE_MILLIS : 0;
+			watch->elsewhere_until_millis = file_system_has_timed_caches(watch->file->device) ? now_millis() + CACHE_MILLIS : 0;
 }
 
 static bool seems_closed(const struct watch *watch)
