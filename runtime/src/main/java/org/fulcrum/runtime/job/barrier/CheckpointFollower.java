@@ -17,13 +17,13 @@ import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
 
 /** A further part's side of a common checkpoint. */
-public record CheckpointFollower(JobLink link, CheckpointHome home) implements CheckpointPeers {
+public record CheckpointFollower(JobLink link, Job part, CheckpointHome home) implements CheckpointPeers {
 
     /** Answers the request of the first part's node, and returns when the checkpoint has ended. */
     public static void serve(JobContext context, JobLink link, JobMessage.JoinCheckpoint request) throws IOException {
         Job part = runningPart(context, request.jobId());
         link.send(new JobMessage.Done());
-        MoveResult result = context.home().joinCheckpoint(part, new CheckpointFollower(link, request.home()));
+        MoveResult result = context.home().joinCheckpoint(part, new CheckpointFollower(link, part, request.home()));
         if (!result.succeeded()) {
             link.send(PartLinks.refusalOf(result));
         }
@@ -51,7 +51,7 @@ public record CheckpointFollower(JobLink link, CheckpointHome home) implements C
     @Override
     public List<Reason> meet(List<Reason> blockers, boolean isPaused) throws IOException {
         link.send(new JobMessage.Barrier(blockers));
-        return PartLinks.receive(link, JobMessage.Barrier.class, isPaused).blockers();
+        return PartLinks.receive(link, JobMessage.Barrier.class, isPaused, part).blockers();
     }
 
     @Override
@@ -62,7 +62,7 @@ public record CheckpointFollower(JobLink link, CheckpointHome home) implements C
             throw new NotCommitted(Failures.describe(e));
         }
         try {
-            JobMessage.Done unusedAnswer = PartLinks.receive(link, JobMessage.Done.class, false);
+            JobMessage.Done unusedAnswer = PartLinks.receive(link, JobMessage.Done.class, false, part);
         } catch (JobRefused e) {
             throw new NotCommitted(e.reason().text());
         }

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.network.PartNetwork;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.Failures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,10 +88,15 @@ public final class PartLinks implements AutoCloseable {
                 });
     }
 
-    /** Receives a message, or throws the sender's refusal. Only the pause of a job limits the wait. */
-    static <T extends JobMessage> T receive(JobLink link, Class<T> expected, boolean isPaused) throws IOException {
-        link.stream().socket().timeout(isPaused ? JobLink.STEP_TIMEOUT_MILLIS : 0);
-        JobMessage message = link.receive(JobMessage.class);
+    /**
+     * Receives a message, or throws the sender's refusal. The wait times out only during the pause of a job. Otherwise,
+     * it ends with the job, whose restart may need this node.
+     */
+    static <T extends JobMessage> T receive(JobLink link, Class<T> expected, boolean isPaused, Job own)
+            throws IOException {
+        JobMessage message = isPaused
+                ? link.receive(JobMessage.class)
+                : link.receiveWhile(() -> own.firstPid() == 0 || ProcFs.isAlive(own.firstPid(), own.firstStartTicks()));
         if (message instanceof JobMessage.PartRefused(Reason blocker)) {
             throw new JobRefused(blocker);
         }
@@ -109,7 +115,7 @@ public final class PartLinks implements AutoCloseable {
         SortedMap<Integer, T> messages = new TreeMap<>();
         for (Map.Entry<Integer, JobLink> part : byPosition.entrySet()) {
             try {
-                messages.put(part.getKey(), receive(part.getValue(), expected, isPaused));
+                messages.put(part.getKey(), receive(part.getValue(), expected, isPaused, first));
             } catch (IOException e) {
                 throw new JobRefused(about(first, part.getKey(), JobRefused.reasonOf(e, Obstacle.BUSY)));
             }

@@ -3,14 +3,15 @@ package org.fulcrum.runtime.job.barrier;
 import java.io.IOException;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.job.store.RestartPeers;
 
-/** A further part's side of a restart. */
-public record RestartFollower(JobContext context, JobLink link, CheckpointHome home) implements RestartPeers {
+/** A further part's side of a restart. {@code part} has no processes yet. */
+public record RestartFollower(JobContext context, JobLink link, Job part, CheckpointHome home) implements RestartPeers {
 
     @Override
     public Optional<CheckpointHome> leader() {
@@ -21,11 +22,12 @@ public record RestartFollower(JobContext context, JobLink link, CheckpointHome h
     public void meet(String moveId, Cancellation cancellation) throws IOException {
         RestartedPart own = new RestartedPart(context, moveId);
         link.send(new JobMessage.PartBuilt(own.route()));
-        own.connect(PartLinks.receive(link, JobMessage.Routes.class, false).routes());
+        own.connect(
+                PartLinks.receive(link, JobMessage.Routes.class, false, part).routes());
         own.follow(home);
         own.beginLog(home.epoch());
         link.send(new JobMessage.Done());
-        JobMessage.Done unusedCommit = PartLinks.receive(link, JobMessage.Done.class, false);
+        JobMessage.Done unusedCommit = PartLinks.receive(link, JobMessage.Done.class, false, part);
         own.requireLease();
     }
 

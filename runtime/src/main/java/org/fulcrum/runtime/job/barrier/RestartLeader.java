@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartRoute;
@@ -38,6 +39,7 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
     private final JobContext context;
     private final StoredJob label;
     private final JobStorage.ResumeOptions options;
+    private final Job restarted;
     private final PartLinks links;
     private final Set<JobLink> opened = ConcurrentHashMap.newKeySet();
     private final List<CompletableFuture<Built>> builds = new ArrayList<>();
@@ -50,7 +52,8 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
         this.context = context;
         this.label = label;
         this.options = options;
-        links = new PartLinks(label.job());
+        restarted = label.job().atNextHome();
+        links = new PartLinks(restarted);
     }
 
     @Override
@@ -95,7 +98,9 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
         }
         link.send(request);
         return new Built(
-                link, PartLinks.receive(link, JobMessage.PartBuilt.class, false).route());
+                link,
+                PartLinks.receive(link, JobMessage.PartBuilt.class, false, restarted)
+                        .route());
     }
 
     @Override
@@ -107,7 +112,7 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
             routes.add(part.route);
         }
         own.connect(routes);
-        own.beginLog(label.job().atNextHome().epoch());
+        own.beginLog(restarted.epoch());
         links.send(new JobMessage.Routes(routes));
         SortedMap<Integer, JobMessage.Done> unusedAnswers = links.receive(JobMessage.Done.class, false);
     }

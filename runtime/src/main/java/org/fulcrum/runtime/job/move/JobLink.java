@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Reason;
@@ -12,6 +13,7 @@ import org.fulcrum.runtime.job.image.Content;
 import org.fulcrum.runtime.job.image.Entries;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.ImageWriter;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.sys.Bandwidth;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
@@ -72,6 +74,17 @@ public final class JobLink implements ImageWriter, ImageReader, AutoCloseable {
             isWaiting = false;
         }
         return received(expected);
+    }
+
+    /** Waits for a message without a timeout. Checks a condition every second, and fails if it is false. */
+    public JobMessage receiveWhile(BooleanSupplier isWanted) throws IOException {
+        while (!stream.receiveNow()) {
+            if (!isWanted.getAsBoolean()) {
+                throw new IOException("the job has ended");
+            }
+            FileCalls.awaitEvents(stream.socket().fd(), -1, 1_000);
+        }
+        return received(JobMessage.class);
     }
 
     /** Returns the first message of a connection. The offer of release 0.2 counts as the greeting of that release. */

@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.job.protection;
 
-import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_DONTNEED;
-
 import static org.fulcrum.runtime.abi.FileControl.F_OFD_GETLK;
 import static org.fulcrum.runtime.abi.FileControl.F_UNLCK;
 import static org.fulcrum.runtime.abi.FileControl.F_WRLCK;
 import static org.fulcrum.runtime.abi.FileControl.LOCK_EX;
 import static org.fulcrum.runtime.abi.FileControl.LOCK_NB;
+import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_DONTNEED;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;

@@ -69,10 +69,11 @@ final class NodeJobStorage implements JobStorage {
 
     /** Builds a further part for the node that restarts its job. That node has checked the part's files. */
     void restartPart(JobLink link, JobMessage.RestartPart request) throws IOException {
-        RestartFollower peers = new RestartFollower(context, link, request.home());
+        StoredJob label = NumberedCodec.decode(StoredJob.class, request.label());
+        RestartFollower peers = new RestartFollower(context, link, label.job().atNextHome(), request.home());
         try {
             peers.report(resume(
-                    StoreEntry.ofPart(NumberedCodec.decode(StoredJob.class, request.label())),
+                    StoreEntry.ofPart(label),
                     new ResumeOptions(true, request.allowsCpuMismatch(), MoveCause.DRAIN),
                     peers));
         } catch (OperatorException e) {

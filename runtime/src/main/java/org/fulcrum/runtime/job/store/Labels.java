@@ -19,7 +19,7 @@ import org.fulcrum.runtime.security.SealKeys;
  */
 final class Labels {
     /** A checkpoint of several parts has up to about 30 KiB per part. */
- static final int MAX_BYTES = 8 << 20;
+    static final int MAX_BYTES = 8 << 20;
 
     private static final String FORMAT = "fulcrum-checkpoint ";
     private static final byte[] FIRST_LINE = (FORMAT + "1\n").getBytes(StandardCharsets.US_ASCII);

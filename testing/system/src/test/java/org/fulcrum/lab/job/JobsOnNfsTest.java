@@ -68,6 +68,14 @@ class JobsOnNfsTest {
             sys.exit(5)" 5<>$CONTROL/writer
             """;
 
+    /** The first start on an emulated machine can exceed the launcher's timeout. */
+    private static final String START_OF_PARTS = """
+            mkdir /mnt/job; cd /mnt/job
+            for attempt in 1 2 3; do
+              [ -e $1/started ] || fulcrum run --nodes n2,n1 --protect 1h --protect-except $1 -- bash $1/job.sh $1 >out 2>&1
+            done
+            """;
+
     /** Step N waits for the file goN in the directory $1. */
     private static final String PARTS = """
             set -e
@@ -149,13 +157,12 @@ class JobsOnNfsTest {
             Path control = Files.createTempDirectory(lab.stateDirectory(), "control");
             Files.setPosixFilePermissions(control, PosixFilePermissions.fromString("rwxrwxrwx"));
             Files.writeString(control.resolve("job.sh"), PARTS);
+            Files.writeString(control.resolve("start.sh"), START_OF_PARTS);
             run(
                     lab,
                     "n2",
-                    "cd /mnt; setpriv --reuid=nobody --regid=nogroup --clear-groups sh -ec 'mkdir job; cd job; setsid -f sh -c \"exec fulcrum run"
-                            + " --nodes n2,n1 --protect 1h --protect-except " + control + " -- bash " + control
-                            + "/job.sh " + control
-                            + " >out 2>&1\" </dev/null >/dev/null 2>&1'");
+                    "setpriv --reuid=nobody --regid=nogroup --clear-groups setsid -f sh " + control + "/start.sh "
+                            + control + " </dev/null >/dev/null 2>&1");
             Consumer<String> await = name -> Waits.until(
                     "the job creates " + name,
                     RESTART_TIMEOUT,
