@@ -96,8 +96,7 @@ static void save_blocks(const struct target *target, struct file *file, off_t fi
 			undo_log_add(UNDO_BYTES, file->serial, target->path, &target->status, block * BLOCK_BYTES, bytes, (size_t)length);
 		copied += length;
 	}
-	if (fd >= 0)
-		close(fd);
+	target_close_current(target, fd, first * BLOCK_BYTES, 0); /* the kernel reads ahead */
 }
 
 static void save_large(const struct target *target, struct file *file, off_t bytes)
@@ -242,8 +241,7 @@ static bool copy_content(const struct file *file, const struct target *name, con
 	for (copied += left; left > 0 && sent > 0; left -= sent)
 		sent = sendfile(to, from, NULL, (size_t)left);
 	is_copied = sent >= 0 && fsync(to) == 0;
-	if (from >= 0)
-		close(from);
+	target_close_current(name, from, 0, 0);
 	if (to >= 0)
 		close(to);
 	return is_copied;

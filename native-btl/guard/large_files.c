@@ -144,7 +144,7 @@ int64_t large_file_save(const struct target *file, uint64_t serial, off_t bytes,
 		clone_record(file, serial, place, 0, usable);
 	free(copy->place);
 	copy->place = place;
-	close(source);
+	target_close_current(file, source, 0, 0);
 	return usable < 0 ? -1 : logged;
 }
 

@@ -58,8 +58,11 @@ static void read_database_header(struct file *file, const char *path)
 
 	if (fd < 0)
 		return;
+	posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM);
 	file->is_database = read(fd, &header, sizeof(header)) == sizeof(header) && memcmp(header.mark, "SQLite format 3", 16) == 0;
 	file->commits = file->is_database ? be32toh(header.commits) : 0;
+	if (caches_are_enabled() && file_system_may_be_stale(file->device))
+		posix_fadvise(fd, 0, getpagesize(), POSIX_FADV_DONTNEED); /* see target_close_current */
 	close(fd);
 }
 

@@ -48,16 +48,22 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
             status(path).ifPresent(file -> agent.call(Nr.CHMOD, path, file.mode() & S_IALLUGO | 0600));
             fd = agent.call(Nr.OPEN, path, flags | O_NOFOLLOW | O_NONBLOCK, 0600);
         }
-        if (fd >= 0 && FileCalls.mayBeStale(agent, path)) { // this node may have run one of several parts of the job
+        dropPages((int) Kernel.check(fd, "opening " + path), path);
+        return (int) fd;
+    }
+
+    /** Another node of the job may have changed the cached pages, or may change them later. */
+    private void dropPages(int fd, String path) {
+        if (FileCalls.mayBeStale(agent, path)) {
             agent.call(Nr.FADVISE64, fd, 0, 0, POSIX_FADV_DONTNEED);
         }
-        return (int) Kernel.check(fd, "opening " + path);
     }
 
     /** Suspends the deadline. */
     void syncAndClose(int fd, String path) {
         deadline.suspend();
         long result = agent.call(Nr.FSYNC, fd);
+        dropPages(fd, path);
         agent.call(Nr.CLOSE, fd);
         Kernel.check(result, "writing " + path);
     }
