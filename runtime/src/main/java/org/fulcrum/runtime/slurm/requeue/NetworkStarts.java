@@ -16,6 +16,7 @@ import org.fulcrum.runtime.remotestart.CallerRights;
 import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
+import org.fulcrum.runtime.slurm.allocation.NetworkChoice;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 
 /**

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
+import org.fulcrum.runtime.slurm.allocation.NetworkChoice;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.work.NodeClock;
 

@@ -32,6 +32,7 @@ import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.allocation.NetworkChoice;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.requeue.ticket.TotalTime;
 import org.slf4j.Logger;

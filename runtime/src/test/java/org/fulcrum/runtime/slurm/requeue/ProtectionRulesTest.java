@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.allocation.NetworkChoice;
 import org.fulcrum.runtime.slurm.allocation.SlurmOutput;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.allocation;
 
 import java.util.Collection;
 import java.util.Optional;
@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /** Whether a Slurm job gets a job network. A job gets one only if it or its site has asked for it. */
-enum NetworkChoice {
+public enum NetworkChoice {
     WANTED,
     UNWANTED,
 
@@ -21,7 +21,7 @@ enum NetworkChoice {
      * @param variables returns a variable of the job, or the empty text
      * @param protectsSteps whether the job asks for protection, and has several nodes or uses srun
      */
-    static NetworkChoice of(
+    public static NetworkChoice of(
             UnaryOperator<String> variables,
             Collection<String> movablePartitions,
             BooleanSupplier protectsSteps,
@@ -40,7 +40,7 @@ enum NetworkChoice {
     }
 
     /** Returns the first line for the output of a job. */
-    Optional<String> warning(UnaryOperator<String> variables) {
+    public Optional<String> warning(UnaryOperator<String> variables) {
         if (this == LEFT_TO_USER) {
             return Optional.of(
                     "protecting this job needs a job network, which hides the node's RDMA adapters; submit"
