@@ -28,7 +28,8 @@ public final class MpirunVerb implements Callable<Integer> {
             paramLabel = "[FLAGS] MPIRUN-OPTIONS PROG ARGS",
             description =
                     "Flags of fulcrum-mpirun (--best, --no-auto, --other-clusters, --portable, --native, --or-else-run,"
-                            + " --spread, --nodes LIST|N, --mpi=NAME, --rank, --settings), then the arguments of mpirun.")
+                            + " --spread, --nodes LIST|N, --protect TIME, --protect-except PATH, --mpi=NAME, --rank,"
+                            + " --settings), then the arguments of mpirun.")
     private List<String> words = List.of();
 
     @Override
