@@ -9,14 +9,14 @@
 #include "support.h"
 #include "target.h"
 
-/* The newest one is first. */
+/* The oldest one is first. */
 static struct recent {
 	struct recent *next;
 	int64_t millis;
 	int position;
 	bool is_followed;
 	char path[];
-} *recents;
+} *recents, **recents_end = &recents;
 
 static bool is_enabled;
 static int64_t checkpoint_millis = -CACHE_MILLIS;
@@ -35,13 +35,14 @@ static void forget_old_changes(void)
 {
 	int64_t limit = now_millis() - CACHE_MILLIS;
 
-	for (struct recent **link = &recents, *recent; (recent = *link) != NULL;)
-		if (recent->millis < limit) {
-			*link = recent->next;
-			free(recent);
-		} else {
-			link = &recent->next;
-		}
+	while (recents != NULL && recents->millis < limit) {
+		struct recent *oldest = recents;
+
+		recents = oldest->next;
+		free(oldest);
+	}
+	if (recents == NULL)
+		recents_end = &recents;
 }
 
 void caches_note_change(const char *path)
@@ -52,9 +53,10 @@ void caches_note_change(const char *path)
 		return;
 	forget_old_changes();
 	recent = require(malloc(sizeof(*recent) + strlen(path) + 1));
-	*recent = (struct recent){recents, now_millis(), running_calls_position(), false};
+	*recent = (struct recent){NULL, now_millis(), running_calls_position(), false};
 	strcpy(recent->path, path);
-	recents = recent;
+	*recents_end = recent;
+	recents_end = &recent->next;
 }
 
 void caches_note_checkpoint(void)
@@ -67,8 +69,8 @@ static void await_expiry(const char *path)
 {
 	int64_t changed = checkpoint_millis;
 
-	for (const struct recent *recent = recents; recent != NULL && recent->millis > changed; recent = recent->next)
-		if (recent->position != running_calls_position() && is_at_or_below(path, recent->path))
+	for (const struct recent *recent = recents; recent != NULL; recent = recent->next)
+		if (recent->millis > changed && recent->position != running_calls_position() && is_at_or_below(path, recent->path))
 			changed = recent->millis;
 	if (changed + CACHE_MILLIS > now_millis())
 		poll(NULL, 0, (int)(changed + CACHE_MILLIS - now_millis()) + 1);

@@ -15,7 +15,7 @@
 
 #define TO_THE_END INT64_MAX
 
-/* What a call does to one target. A link and a rename have a second target, which is the new name. */
+/* The effect of a call on its target. A link and a rename have a second target, which is the new name. */
 struct change {
 	enum { CHANGE_OPEN, CHANGE_CONTENT, CHANGE_CREATION, CHANGE_LINK, CHANGE_REMOVAL, CHANGE_RENAME } kind;
 	unsigned flags; /* of open(2) or renameat2(2); for CHANGE_CONTENT, the `use` of writers_note */
@@ -53,6 +53,11 @@ extern const struct change_handler *changes;
 
 /* Protects the undo log, and all that decides about its records. */
 extern pthread_mutex_t changes_lock;
+
+static inline size_t change_target_count(const struct change *change)
+{
+	return change->kind == CHANGE_LINK || change->kind == CHANGE_RENAME ? 2 : 1;
+}
 
 /* Returns the `use` of writers_note for the flags of open(2). */
 unsigned use_of_open(unsigned flags);

@@ -2,7 +2,6 @@
 #include "first_guard.h"
 
 #include <arpa/inet.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -23,12 +22,6 @@ static volatile struct guard_state *state;
 static pthread_t thread;
 static bool has_thread;
 
-static void set_timeouts(int connection, int seconds)
-{
-	setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){seconds, 0}, sizeof(struct timeval));
-	setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &(struct timeval){seconds, 0}, sizeof(struct timeval));
-}
-
 static int open_channel(struct hello hello)
 {
 	int connection = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -38,11 +31,10 @@ static int open_channel(struct hello hello)
 	hello.position = own_position;
 	memcpy(hello.first_move, (const char *)state->first_move, sizeof(hello.first_move));
 	parts_read_boot_id(hello.boot_id);
-	setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-	set_timeouts(connection, PARTS_TIMEOUT_MILLIS / 1000);
+	parts_configure(connection, PARTS_TIMEOUT_MILLIS);
 	if (connect(connection, (struct sockaddr *)&address, sizeof(address)) == 0 && parts_send(connection, &hello, sizeof(hello)) &&
 	    parts_receive(connection, &answer, 1)) {
-		set_timeouts(connection, 0);
+		parts_configure(connection, 0);
 		return connection;
 	}
 	close(connection);

@@ -58,11 +58,6 @@ static uint64_t oldest_running(void)
 	return oldest;
 }
 
-static bool has_two_targets(const struct change *change)
-{
-	return change->kind == CHANGE_LINK || change->kind == CHANGE_RENAME;
-}
-
 /* Only this node knows the user's rights on its own disks. */
 static bool may_change(const struct change *change, const struct target *target)
 {
@@ -71,17 +66,23 @@ static bool may_change(const struct change *change, const struct target *target)
 	if (target->state == TARGET_PRESENT && (change->kind == CHANGE_OPEN || change->kind == CHANGE_CONTENT))
 		return (S_ISREG(target->status.st_mode) || change->kind == CHANGE_CONTENT) &&
 		       (target->status.st_uid == geteuid() || access(target->path, W_OK) == 0);
-	if (target->state == TARGET_ABSENT && change->kind != CHANGE_CREATION && !has_two_targets(change) &&
+	if (target->state == TARGET_ABSENT && change->kind != CHANGE_CREATION && change_target_count(change) == 1 &&
 	    (change->kind != CHANGE_OPEN || (change->flags & O_CREAT) == 0))
 		return false;
 	return target->state == TARGET_NAMELESS ||
 	       ((target->state == TARGET_ABSENT || change->kind != CHANGE_CREATION) && target_may_change_directory(target));
 }
 
+static void look_up_again(struct target *target)
+{
+	if (target->state == TARGET_ABSENT || target->state == TARGET_PRESENT)
+		target_of_node(target, strdupa(target->path));
+}
+
 /* The first guard's cache may be older than this node's, or another call may have changed a name meanwhile. */
 static bool send_change(const struct change *change, struct target *targets, struct answer *answer)
 {
-	size_t count = has_two_targets(change) ? 2 : 1;
+	size_t count = change_target_count(change);
 	struct request request = {.kind = REQUEST_CHANGE,
 				  .change = *change,
 				  .is_paused = !running_calls_has_waiting(),
@@ -99,8 +100,7 @@ static bool send_change(const struct change *change, struct target *targets, str
 		}
 		poll(NULL, 0, MISMATCH_PAUSE_MILLIS);
 		for (size_t i = 0; i < count && change->kind != CHANGE_CONTENT; i++)
-			if (targets[i].state == TARGET_ABSENT || targets[i].state == TARGET_PRESENT)
-				target_of_node(&targets[i], strdupa(targets[i].path));
+			look_up_again(&targets[i]);
 	}
 	return false;
 }
@@ -120,7 +120,7 @@ static void watch_content(struct target *target, unsigned use, int64_t covered_f
 		struct file *file = watch(target, use);
 
 		file->has_status = covered_from >= 0;
-		file->old_size = covered_from;
+		file->covered_from = covered_from;
 	}
 }
 
@@ -138,7 +138,7 @@ static void watch_targets(const struct change *change, struct target *targets, i
 		watch_content(targets, change->flags, covered_from);
 	if (change->kind == CHANGE_RENAME && S_ISDIR(targets->status.st_mode))
 		identify_new_files();
-	if (targets->state == TARGET_PRESENT && has_two_targets(change))
+	if (targets->state == TARGET_PRESENT && change_target_count(change) == 2)
 		writers_note_path(watch(targets, 0), targets[1].path);
 	if (targets->state == TARGET_PRESENT && change->kind == CHANGE_REMOVAL)
 		watch(targets, USE_REMOVAL);
@@ -149,23 +149,23 @@ static void watch_targets(const struct change *change, struct target *targets, i
 static void prepare(const struct change *change, struct target *first, struct target *second)
 {
 	static struct target targets[2];
+	bool has_second = change_target_count(change) == 2;
 	struct answer answer;
 
-	if (!first_guard_is_joined() || !(may_change(change, first) || (has_two_targets(change) && may_change(change, second))))
+	if (!first_guard_is_joined() || !(may_change(change, first) || (has_second && may_change(change, second))))
 		return;
 	targets[0] = *first;
-	if (has_two_targets(change))
+	if (has_second)
 		targets[1] = *second;
 	if (send_change(change, targets, &answer))
 		watch_targets(change, targets, answer.covered_from);
 }
 
-/* `old_size` is the offset from which the first guard's log covers a file. */
 static bool covers(pid_t tid, int fd, int64_t from, unsigned use)
 {
 	const struct file *file = first_guard_is_joined() ? writers_find_known(tid, fd, use) : NULL;
 
-	if (file == NULL || !file->has_status || from < file->old_size)
+	if (file == NULL || !file->has_status || from < file->covered_from)
 		return false;
 	writers_note_call(file->watch);
 	return true;

@@ -42,9 +42,10 @@ static void take_report(int position, const struct request *request, void **data
 /* Two nodes of a lab are one machine. */
 static bool is_same_disk(const struct hello *hello, const struct target *theirs, const struct target *own)
 {
-	char boot_id[BOOT_ID_BYTES];
+	static char boot_id[BOOT_ID_BYTES];
 
-	parts_read_boot_id(boot_id);
+	if (*boot_id == '\0')
+		parts_read_boot_id(boot_id);
 	return *boot_id != '\0' && memcmp(boot_id, hello->boot_id, sizeof(boot_id)) == 0 &&
 	       theirs->directory.st_dev == own->directory.st_dev;
 }
@@ -94,11 +95,11 @@ static struct answer serve_target(const struct hello *hello, const struct reques
 
 static bool is_valid(const struct request *request)
 {
-	bool has_two = request->kind == REQUEST_CHANGE && (request->change.kind == CHANGE_LINK || request->change.kind == CHANGE_RENAME);
+	size_t count = request->kind == REQUEST_CHANGE ? change_target_count(&request->change) : 1;
 
 	if (request->kind == REQUEST_REPORT || request->kind == REQUEST_WITHDRAWAL)
 		return request->data_bytes <= MAX_DATA_BYTES;
-	return request->data_bytes == (has_two ? 2 : 1) * sizeof(struct target);
+	return request->data_bytes == count * sizeof(struct target);
 }
 
 /* Any process of the job could have sent these targets. */

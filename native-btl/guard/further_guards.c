@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <pthread.h>
 #include <string.h>
@@ -47,11 +46,6 @@ static void take_answer(struct part *part)
 		disconnect(part);
 }
 
-static void set_timeout(int connection, int seconds)
-{
-	setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){seconds, 0}, sizeof(struct timeval));
-}
-
 static void add_lease_channel(int connection, const struct hello *hello)
 {
 	pthread_mutex_lock(&lock);
@@ -72,11 +66,10 @@ static void *greet(void *descriptor)
 	int connection = (int)(intptr_t)descriptor;
 	struct hello hello;
 
-	setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-	set_timeout(connection, PARTS_TIMEOUT_MILLIS / 1000);
+	parts_configure(connection, PARTS_TIMEOUT_MILLIS);
 	if (parts_receive(connection, &hello, sizeof(hello)) && hello.version == PARTS_VERSION && hello.position > 0 &&
 	    hello.position < count && strncmp(hello.first_move, own_move, sizeof(hello.first_move)) == 0) {
-		set_timeout(connection, 0);
+		parts_configure(connection, 0);
 		if (hello.channel == CHANNEL_LEASE) {
 			add_lease_channel(connection, &hello);
 			return NULL;

@@ -26,7 +26,7 @@ struct file *identify(const struct target *target)
 {
 	struct file *file = known_file_at(target->status.st_dev, target->status.st_ino);
 	uint64_t generation = target_generation(target);
-	struct writers creators;
+	struct part_set creators;
 	unsigned use;
 
 	if (file != NULL && !is_earlier_file(file, target, generation))

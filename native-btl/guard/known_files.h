@@ -38,6 +38,9 @@ struct file {
 	off_t old_size;
 	void *blocks;	/* the numbers of the blocks that the log has, plus 1 */
 	off_t complete; /* the log has all blocks from this one on */
+
+	/* For forwarding.c, with `has_status`. */
+	off_t covered_from; /* the first guard's log needs nothing more for a change from this offset on */
 };
 
 /* Forgets all files. */

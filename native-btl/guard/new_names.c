@@ -22,7 +22,7 @@ struct name {
 	uint64_t serial, recorded_round;
 	int expected, calls;
 	unsigned use;
-	struct writers creators;
+	struct part_set creators;
 	bool is_listed;
 };
 
@@ -101,7 +101,7 @@ void new_name_expect(const struct target *target, bool is_mkdir, unsigned use)
 
 	name->expected++;
 	name->use = use;
-	writers_add(&name->creators, running_calls_position());
+	part_set_add(&name->creators, running_calls_position());
 }
 
 bool new_name_was_taken(void)
@@ -130,7 +130,7 @@ bool new_name_is_expected(const struct target *target)
 	return name != NULL && name->expected > 0;
 }
 
-bool new_name_take(const struct target *target, unsigned *use, struct writers *creators)
+bool new_name_take(const struct target *target, unsigned *use, struct part_set *creators)
 {
 	struct name *name = find(target);
 
@@ -154,7 +154,7 @@ void new_names_find_files(void (*visit)(const struct target *file), bool is_urge
 	static struct target target;
 
 	for (struct name *name = list; name != NULL; name = name->next) {
-		if (name->expected == 0 || (!is_urgent && name->calls > 0 && writers_include_further_part(name->creators)))
+		if (name->expected == 0 || (!is_urgent && name->calls > 0 && part_set_has_further_part(name->creators)))
 			continue;
 		target_of_node(&target, name->path);
 		if (target.state == TARGET_IGNORED || find(&target) != name)

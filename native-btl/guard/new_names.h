@@ -25,7 +25,7 @@ void new_name_give_up(const struct target *name);
 bool new_name_is_expected(const struct target *name);
 
 /* Returns whether an unknown file is the result of a creation, and then no longer expects that result. */
-bool new_name_take(const struct target *name, unsigned *use, struct writers *creators);
+bool new_name_take(const struct target *name, unsigned *use, struct part_set *creators);
 
 /* Makes the next creation of each name need a record, because a rollback must undo it before the latest record. */
 void new_names_need_records(void);

@@ -3,9 +3,20 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+void parts_configure(int connection, int timeout_millis)
+{
+	struct timeval timeout = {timeout_millis / 1000, timeout_millis % 1000 * 1000};
+
+	setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+	setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
+	setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
+}
 
 /* The guard blocks all signals, so a transfer is short only after a stop of the process, or after an error. */
 static bool transfer(int connection, char *data, size_t bytes, bool sends)

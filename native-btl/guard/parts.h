@@ -1,5 +1,5 @@
 /*
- * The messages between the guards of a multi-node job (docs/engineers/checkpoints.md). Each further guard has two TCP
+ * The messages between the guards of a multi-node job (docs/engineers/protected-parts.md). Each further guard has two TCP
  * connections to the first guard, and begins both with a hello.
  */
 #ifndef FULCRUM_PARTS_H
@@ -57,6 +57,9 @@ struct answer {
 	bool sees_other_file; /* the first guard has recorded nothing */
 	int64_t covered_from; /* see changes_covered_from */
 };
+
+/* Makes a connection send at once, and sets the timeout of its sends and receives. 0 means no timeout. */
+void parts_configure(int connection, int timeout_millis);
 
 bool parts_send(int connection, const void *data, size_t bytes);
 bool parts_receive(int connection, void *data, size_t bytes);

@@ -15,6 +15,7 @@ enum { ANY_WRITE = -2, USER_TIME_FIELD = 14, PROVING_TICKS = 3, BUCKETS = 256 };
 static struct call {
 	struct call *next;
 	pid_t tid;
+	int position; /* of the part; only a call of part 0 has a thread */
 	long number;
 	long long user_ticks; /* when the thread was first found running; -1 before that */
 	int *counter;
@@ -32,18 +33,18 @@ static pid_t waiting_tid;
 static long waiting_number;
 static int *writes_counter;
 
-static void add_to(struct call **list, pid_t tid, long number, int *counter)
+static void add_to(struct call **list, pid_t tid, int position, long number, int *counter)
 {
 	struct call *call = require(malloc(sizeof(*call)));
 
-	*call = (struct call){*list, tid, number, -1, counter};
+	*call = (struct call){*list, tid, position, number, -1, counter};
 	*list = call;
 	++*counter;
 }
 
 static void add(pid_t tid, long number, int *counter)
 {
-	add_to(&calls[tid % BUCKETS], tid, number, counter);
+	add_to(&calls[tid % BUCKETS], tid, 0, number, counter);
 }
 
 static void remove_if(struct call **link, bool (*has_returned)(struct call *call))
@@ -78,10 +79,9 @@ void running_calls_begin_of_part(int position, uint64_t number, bool is_paused)
 	parts[position].last_number = (long)number;
 }
 
-/* The field `tid` of a request is the position of its part. */
 static bool is_reported(struct call *call)
 {
-	return call->number < parts[call->tid].oldest_running;
+	return call->number < parts[call->position].oldest_running;
 }
 
 void running_calls_end_of_part(int position, uint64_t number)
@@ -103,7 +103,7 @@ int running_calls_position(void)
 
 static void count_part(int position, int *counter)
 {
-	add_to(&parts[position].calls, position, parts[position].last_number, counter);
+	add_to(&parts[position].calls, 0, position, parts[position].last_number, counter);
 }
 
 void running_calls_count_parts(int *counter)

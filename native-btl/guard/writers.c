@@ -27,7 +27,7 @@ struct watch {
 	bool is_outdated;  /* the job has written since the last observation */
 	bool is_suspect;   /* the offsets do not explain the last observation */
 	bool is_mapped, is_path_confirmed;
-	struct writers writers;
+	struct part_set writers;
 	int64_t elsewhere_until_millis; /* this node may not see the last writes of a further part before that time */
 	struct holders *holders; /* only during a check */
 	int descriptions;
@@ -114,25 +114,9 @@ static struct watch *watch_of(struct file *file, const char *path)
 	return file->watch;
 }
 
-void writers_add(struct writers *writers, int position)
-{
-	writers->count = writers->count == NO_PART || (writers->count == ONE_PART && writers->position == position) ? ONE_PART : SEVERAL_PARTS;
-	writers->position = position;
-}
-
-static bool is_only(struct writers writers, int position)
-{
-	return writers.count == ONE_PART && writers.position == position;
-}
-
-bool writers_include_further_part(struct writers writers)
-{
-	return writers.count != NO_PART && !is_only(writers, 0);
-}
-
 static void add_writer(struct watch *watch, int position)
 {
-	writers_add(&watch->writers, position);
+	part_set_add(&watch->writers, position);
 	if (position != 0)
 		watch->elsewhere_until_millis = INT64_MAX;
 }
@@ -163,11 +147,11 @@ void writers_note(struct file *file, const struct target *target, unsigned use)
 		add_writer(file->watch, running_calls_position());
 }
 
-void writers_note_created(struct file *file, const struct target *target, unsigned use, struct writers creators)
+void writers_note_created(struct file *file, const struct target *target, unsigned use, struct part_set creators)
 {
 	note_call(file, target, use);
 	file->watch->writers = creators;
-	if (writers_include_further_part(creators)) {
+	if (part_set_has_further_part(creators)) {
 		file->watch->elsewhere_until_millis = INT64_MAX;
 		running_calls_count_parts(&file->watch->calls);
 	}
@@ -175,7 +159,7 @@ void writers_note_created(struct file *file, const struct target *target, unsign
 
 void writers_note_other_writer(struct file *file, const struct target *target, int position)
 {
-	if (file->watch != NULL && is_only(file->watch->writers, position)) {
+	if (file->watch != NULL && part_set_is_only(file->watch->writers, position)) {
 		observe(file, target);
 		log_other_writer(file);
 	}
@@ -183,7 +167,7 @@ void writers_note_other_writer(struct file *file, const struct target *target, i
 
 bool writers_has_further_part(const struct file *file)
 {
-	return file->watch != NULL && writers_include_further_part(file->watch->writers);
+	return file->watch != NULL && part_set_has_further_part(file->watch->writers);
 }
 
 void writers_for_each(void (*visit)(struct file *file, const char *path))
@@ -322,7 +306,7 @@ static void add_holder(struct file *file, const struct holder *holder)
 		if (file->watch->holders == NULL)
 			file->watch->holders = require(calloc(1, sizeof(struct holders)));
 		holders_add(file->watch->holders, holder);
-		writers_add(&file->watch->writers, 0);
+		part_set_add(&file->watch->writers, 0);
 	}
 }
 
@@ -337,7 +321,7 @@ static void add_mapping(const struct mapping *mapping)
 static void scan_further_parts(void)
 {
 	for (struct watch *watch = watches; watch != NULL; watch = watch->next)
-		if (watch->file != NULL && writers_include_further_part(watch->writers) && (watch->calls > 0 || further_parts_hold(watch->file->inode)))
+		if (watch->file != NULL && part_set_has_further_part(watch->writers) && (watch->calls > 0 || further_parts_hold(watch->file->inode)))
 			watch->elsewhere_until_millis = INT64_MAX;
 		else if (watch->file != NULL && watch->elsewhere_until_millis == INT64_MAX)
 			watch->elsewhere_until_millis = file_system_has_timed_caches(watch->file->device) ? now_millis() + CACHE_MILLIS : 0;
@@ -440,7 +424,7 @@ static void check(struct watch *watch, bool is_scan_complete)
 		watch->is_announced = true;
 		watch->is_suspect = false;
 		file->facts |= FILE_WRITTEN;
-	} else if (writers_include_further_part(watch->writers)) {
+	} else if (part_set_has_further_part(watch->writers)) {
 		watch->is_suspect = false;
 	} else if (watch->calls == 0 && (file->facts & FILE_OPEN) != 0) {
 		check_open(watch);

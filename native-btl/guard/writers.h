@@ -6,6 +6,7 @@
 #define FULCRUM_WRITERS_H
 
 #include "known_files.h"
+#include "part_set.h"
 
 /* The effects of a call. Without any, the call concerns only a name of the file. */
 enum {
@@ -16,20 +17,11 @@ enum {
 	USE_REMOVAL = 1 << 4	/* it removes the last name */
 };
 
-/* The parts that can write a file. */
-struct writers {
-	enum { NO_PART, ONE_PART, SEVERAL_PARTS } count;
-	int position; /* for ONE_PART; the guard's own part is 0 */
-};
-
-void writers_add(struct writers *writers, int position);
-bool writers_include_further_part(struct writers writers);
-
 /* Precedes a call. */
 void writers_note(struct file *file, const struct target *target, unsigned use);
 
 /* Like writers_note, for a new file that some parts may have open. */
-void writers_note_created(struct file *file, const struct target *target, unsigned use, struct writers creators);
+void writers_note_created(struct file *file, const struct target *target, unsigned use, struct part_set creators);
 
 /* Notes that a further part has seen a change that is not its own. It may be that of another part. */
 void writers_note_other_writer(struct file *file, const struct target *target, int position);
