@@ -39,7 +39,11 @@ public final class FullTexts {
                 parent.getChildrenUnmodifiable().stream().flatMap(FullTexts::cutOffBelow));
     }
 
+    /** The skin of an emptied table cell reports its former text as cut off, until the next layout. */
     private static boolean isCutOff(Labeled control) {
+        if (control.getText() == null) {
+            return false;
+        }
         return control.getProperties().get(IS_CUT_OFF) instanceof BooleanSupplier ofSkin
                 ? ofSkin.getAsBoolean()
                 : control.isTextTruncated();
