@@ -277,7 +277,8 @@ final class JobRegistry implements JobSource, JobProcesses, AutoCloseable {
             store(entry.get().closed(isLost ? JobEntry.Stage.LOST : JobEntry.Stage.ENDED, "", status));
         }
         unsynced.set(true);
-        if (isLost) {
+        // A protected job may have restarted and ended without this part. Only its first part knows whether it is lost.
+        if (isLost && (job.position() == 0 || !job.isProtected())) {
             onLoss.accept(job);
         }
     }

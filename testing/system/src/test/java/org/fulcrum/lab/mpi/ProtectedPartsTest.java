@@ -137,6 +137,29 @@ class ProtectedPartsTest {
             cutPower(node);
             awaitRestart(job);
             assertRanOnce(job);
+            Waits.until(
+                    "the checkpoint is gone",
+                    PartsJob.TIMEOUT,
+                    () -> lab.exec(
+                                            "n3",
+                                            "sh",
+                                            "-c",
+                                            "ls -d $0/checkpoints/*/$1-*",
+                                            lab.stateDirectory().toString(),
+                                            job.id())
+                                    .status()
+                            != 0);
+            switchOn();
+            job.awaitState("ended");
+            assertEquals(
+                    "",
+                    lab.exec(
+                                    node,
+                                    "sh",
+                                    "-c",
+                                    "grep -h 'job $1.* has died with' $0/runtime*.log".replace("$1", job.id()),
+                                    lab.stateDirectory().resolve(node).toString())
+                            .text());
         }
     }
 
