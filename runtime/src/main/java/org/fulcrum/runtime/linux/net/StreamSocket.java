@@ -245,8 +245,11 @@ public final class StreamSocket implements AutoCloseable {
         do {
             got = Kernel.call(Nr.RECVFROM, fd, address, length, flags, 0, 0);
         } while (got == -Errno.EINTR);
-        if (got == -Errno.EAGAIN && flags == MSG_DONTWAIT) {
-            return 0;
+        if (got == -Errno.EAGAIN) {
+            if (flags == MSG_DONTWAIT) {
+                return 0;
+            }
+            throw new IOException("the other end has not answered in time");
         }
         if (Kernel.failed(got)) {
             throw new IOException("reading from a stream: " + Errno.name((int) -got));
