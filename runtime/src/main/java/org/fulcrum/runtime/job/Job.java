@@ -224,6 +224,11 @@ public record Job(
         return !protection.isEmpty();
     }
 
+    /** Returns whether a stored job has hibernated only in order to resume below a guard. */
+    public boolean awaitsFirstGuard() {
+        return isProtected() && epoch == 1;
+    }
+
     /** Returns this job with a protection. */
     public Job with(Protection wanted) {
         return new Job(

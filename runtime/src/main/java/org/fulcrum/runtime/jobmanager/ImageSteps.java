@@ -87,7 +87,7 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
             throws OperatorException {
         Caller runtime = Caller.runtimeOf(ports.self());
         StoreEntry entry = controlledEntry(id, runtime);
-        Optional<Job> starting = entry.label().map(StoredJob::job).filter(job -> job.isProtected() && job.epoch() == 1);
+        Optional<Job> starting = entry.label().map(StoredJob::job).filter(Job::awaitsFirstGuard);
         if (starting.isEmpty()) {
             return resumeHere(
                     entry,

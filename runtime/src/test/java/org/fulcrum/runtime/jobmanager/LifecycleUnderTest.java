@@ -12,7 +12,9 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
@@ -96,6 +98,14 @@ public final class LifecycleUnderTest {
 
     public MoveResult checkpoint(Job job) {
         return lifecycle.protection().checkpoint(job);
+    }
+
+    public MoveResult joinCheckpoint(Job part) {
+        return lifecycle.protection().join(part, CheckpointPeers.NONE);
+    }
+
+    public MoveResult guardPart(Job part, Protection wanted, boolean isLate) {
+        return protectionStarts().guardPart(part, wanted, isLate);
     }
 
     /** Carries out an order that one node sends to another. */

@@ -50,9 +50,7 @@ public final class RestartRule implements StartRule {
     }
 
     private static boolean isStarting(StoredJob label, long epochMillis) {
-        return label.job().isProtected()
-                && label.job().epoch() == 1
-                && epochMillis - label.storedMillis() < OWN_RESUME_MILLIS;
+        return label.job().awaitsFirstGuard() && epochMillis - label.storedMillis() < OWN_RESUME_MILLIS;
     }
 
     /** The oldest job is first. But jobs that fail again and again must not keep the others from their turn. */

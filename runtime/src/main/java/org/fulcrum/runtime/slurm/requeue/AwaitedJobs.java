@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.slurm.requeue;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.residency.ImageLease;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
@@ -45,6 +48,11 @@ final class AwaitedJobs {
         if (ticket.isEmpty() && job.filter(found -> found.restarts() == 0).isPresent()) {
             return Optional.empty(); // sbatch has passed on the variables of a requeued job
         }
+        if (job.filter(found -> found.demands().nodeCount() > 1).isPresent()
+                && ticket.map(Ticket::isOfRestart).orElse(true)
+                && discardLoneFirstPart(slurmId, uid)) {
+            return Optional.empty();
+        }
         if (ticket.filter(Ticket::isOpen).isPresent()) {
             return ticket.map(open -> new Awaited(open.job(), open.isOfRestart()));
         }
@@ -78,6 +86,29 @@ final class AwaitedJobs {
             context.tickets().remove(slurmId, ticket.get().job(), false);
         }
         return Optional.empty();
+    }
+
+    /**
+     * Ends a job whose first part was stored only in order to get its guard. The further parts ran meanwhile, and have
+     * ended with their allocation. Returns false for any other job.
+     */
+    private boolean discardLoneFirstPart(String slurmId, int uid) throws IOException, OperatorException {
+        Optional<Job> lone = entriesOf(slurmId, uid).stream()
+                .filter(StoreEntry::isJob)
+                .findFirst()
+                .flatMap(StoreEntry::label)
+                .map(StoredJob::job)
+                .filter(Job::awaitsFirstGuard);
+        if (lone.isEmpty()) {
+            return false;
+        }
+        context.tickets().remove(slurmId, lone.get().id(), true);
+        try {
+            context.images().end(lone.get().id(), SIGKILL);
+        } catch (OperatorException e) {
+            throw new OperatorException("not-now", "the job must start again, but " + e.getMessage());
+        }
+        return true;
     }
 
     /** A listing may miss a lease that is being renamed. */

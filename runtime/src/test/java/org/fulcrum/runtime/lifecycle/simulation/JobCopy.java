@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.job.Job;
@@ -17,6 +18,9 @@ final class JobCopy {
     /** Whether their cgroup is frozen. */
     boolean isSuspended;
 
+    /** The number of restarts from a checkpoint that have led to this copy. */
+    int restarts;
+
     boolean isAlive = true;
     boolean hasBeenDetached;
 
@@ -28,6 +32,12 @@ final class JobCopy {
 
     /** Empty unless the job is protected. */
     Optional<VirtualGuard> guard = Optional.empty();
+
+    /** The checkpoint to which this further part was last invited. */
+    Optional<VirtualBarrier> barrier = Optional.empty();
+
+    /** The copies of the further parts that have restarted with this first part. */
+    List<JobCopy> restartedParts = List.of();
 
     JobCopy(UserJob owner, VirtualMachine machine, Job job) {
         this.owner = owner;
@@ -49,6 +59,9 @@ final class JobCopy {
                                 .count()
                         <= 1,
                 "two copies of a job run");
+        machine.cluster.time.require(
+                owner.running().stream().allMatch(other -> other.restarts == restarts),
+                "parts of different restarts meet");
     }
 
     /** Ends the job's processes. Its keeper and guard stay. */

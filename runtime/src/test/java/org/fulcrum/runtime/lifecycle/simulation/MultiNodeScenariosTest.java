@@ -1,5 +1,9 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
+import org.fulcrum.runtime.job.JobFaultPoint;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Simulates drains and rolling reboots under a Slurm job on n1 and n2. */
+/** Simulates drains, rolling reboots and crashes under a job on n1 and n2. */
 class MultiNodeScenariosTest {
     private static UserJob start(VirtualCluster cluster) {
         UserJob job = cluster.submit(2, false, 0);
@@ -77,6 +81,42 @@ class MultiNodeScenariosTest {
             cluster.machine("n1").killDaemon(1_000);
             cluster.time.run(5_000);
             assertEquals(List.of(), cluster.slurm.model.leftovers());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, n1", "true, n2", "false, n1", "false, n2"})
+    void protectedJobRestartsOnceAfterAPowerFailure(boolean hasSlurm, String node) {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, hasSlurm)) {
+            UserJob job = cluster.submit(2, true, 0);
+            cluster.time.run(15_000);
+            cluster.machine(node).powerOff(100_000);
+
+            new Recovery(cluster, () -> true).await();
+            assertEquals(
+                    List.of(false, List.of(1, 1)),
+                    List.of(
+                            job.isExcused,
+                            job.running().stream().map(part -> part.restarts).toList()));
+        }
+    }
+
+    /** The second part was running, and is in no image. */
+    @Test
+    void scriptStartsAgainAfterAPowerFailureAtTheStartOfItsProtection() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = cluster.submit(2, true, 0);
+            cluster.atFaultPoint = (machine, point) -> {
+                if (machine.name.equals("n1") && point == JobFaultPoint.JOB_STORED) {
+                    machine.powerOff(100_000);
+                }
+            };
+            job.mayStartAgain = true;
+
+            assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
+            assertEquals(List.of(), job.running());
+            assertFalse(cluster.store.has(job.id));
+ 
         }
     }
 

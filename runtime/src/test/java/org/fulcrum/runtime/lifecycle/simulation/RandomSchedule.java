@@ -82,7 +82,7 @@ final class RandomSchedule {
     private void submit() {
         int used = cluster.jobs.values().stream().mapToInt(job -> job.parts).sum();
         int parts = used == cluster.jobs.size() && oneIn(4) ? 2 : 1;
-        UserJob job = cluster.submit(parts, parts == 1 && oneIn(2), cluster.between(0, 3));
+        UserJob job = cluster.submit(parts, oneIn(2), cluster.between(0, 3));
         job.hasObstacle = oneIn(8);
         job.usesSrun = parts == 1 && !job.wantsProtection && oneIn(4);
     }

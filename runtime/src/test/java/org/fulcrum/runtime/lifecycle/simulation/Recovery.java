@@ -86,7 +86,10 @@ record Recovery(VirtualCluster cluster, BooleanSupplier hasRebootEnded) {
         if (running.stream().anyMatch(copy -> copy.isSuspended || copy.isSignalled)) {
             return Optional.of("a job stays frozen, or has got SIGTERM");
         }
-        if (running.getFirst().guard.filter(guard -> !guard.isUsable).isPresent()) {
+        if (running.stream()
+                .filter(copy -> copy.job.position() == 0)
+                .flatMap(copy -> copy.guard.stream())
+                .anyMatch(guard -> !guard.isUsable)) {
             return Optional.of("a protected job gets no checkpoint");
         }
         return cluster.hasSlurm ? problemInSlurm(job, cluster.slurm.model.report(job.slurmId)) : Optional.empty();

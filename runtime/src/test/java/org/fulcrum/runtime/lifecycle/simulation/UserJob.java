@@ -38,6 +38,9 @@ final class UserJob {
     /** Whether Slurm itself has requeued the running job. It may then start again, but must not fail. */
     boolean mayStartAgain;
 
+    /** The number of attempts to restart the job from a checkpoint. */
+    int restarts;
+
     boolean hasStartedAgain;
     boolean isCancelled;
 

@@ -126,7 +126,7 @@ final class VirtualCluster implements AutoCloseable {
             new JobCopy(owner, home, job).resume();
             VirtualDaemon daemon = home.daemon().orElseThrow();
             daemon.registry.put(job, JobProcesses.Fate.RUNS_HERE);
-            if (owner.wantsProtection) {
+            if (owner.wantsProtection && job.position() == 0) {
                 order(home, "protect " + job.id(), _ -> {
                     daemon.lifecycle.protectionStarts().protect(job.firstPid(), UserJob.PROTECTION);
                     return true;

@@ -102,7 +102,8 @@ final class VirtualEngine extends ScriptedJobMoves {
                 store(side, job, options);
             }
             daemon.reached(JobFaultPoint.JOB_SENT);
-            copy.guard.ifPresent(guard -> guard.withdraw(daemon.process, "a move of the job has failed"));
+            copy.guard.ifPresent(guard -> guard.withdraw(
+                    daemon.process, job.hasPeers() ? JobCheckpoints.PART_MOVES : "a move of the job has failed"));
             daemon.moves.succeed(side);
             daemon.reached(JobFaultPoint.JOB_HANDED_OVER);
         } catch (IOException | OperatorException | IllegalStateException e) {
@@ -123,7 +124,9 @@ final class VirtualEngine extends ScriptedJobMoves {
                 VirtualMoves.Side side = target.moves.admit(old.copy.job, old.moveId, daemon.machine.name, "");
                 try {
                     side.copy.isSignalled = old.copy.isSignalled;
+                    side.copy.restarts = old.copy.restarts;
                     target.moves.build(side);
+                    target.moves.succeed(side);
                 } finally {
                     // The connection stays open until the old home has reported, or has died.
                     target.process.fork(() -> {
@@ -147,7 +150,7 @@ final class VirtualEngine extends ScriptedJobMoves {
         image.isUnconfirmed = true;
         daemon.process.sleep(daemon.cluster.transferMillis());
         daemon.reachStore();
-        image.write(side.copy, options.cause() != MoveCause.ORDER, List.of());
+        image.write(side.copy, options.cause() != MoveCause.ORDER);
         image.label = image.label.map(label -> label.with(job));
     }
 }

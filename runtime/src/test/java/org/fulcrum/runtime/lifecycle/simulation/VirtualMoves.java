@@ -144,8 +144,24 @@ record VirtualMoves(VirtualDaemon daemon) {
         }
         daemon.registry.put(side.copy.job, JobProcesses.Fate.RUNS_HERE);
         daemon.lifecycle.arrived(side.copy.job);
-        side.copy.guard.filter(_ -> !side.image.isEmpty()).ifPresent(VirtualGuard::protect);
-        side.copy.resume();
+        side.copy
+                .guard
+                .filter(_ -> !side.image.isEmpty() && side.copy.job.position() == 0)
+                .ifPresent(guard -> protect(side.copy, guard));
+        if (side.copy.isAlive) {
+            side.copy.resume();
+        }
+    }
+
+    /** The images of parts that have hibernated one by one are no checkpoint. */
+    private void protect(JobCopy first, VirtualGuard guard) {
+        if (first.restartedParts.size() == first.owner.parts - 1) {
+            guard.protect(Stream.concat(Stream.of(first), first.restartedParts.stream())
+                    .map(part -> part.guard.orElseThrow())
+                    .toList());
+        } else {
+            guard.withdraw(daemon.process, "");
+        }
     }
 
     /** Waits for the end of a move, and returns whether this node's copy runs. */
@@ -161,7 +177,10 @@ record VirtualMoves(VirtualDaemon daemon) {
     void tidy(Side side) {
         if (!side.state.isFinal()
                 || !daemon.machine.reachesStore()
-                || side.state == JobHandover.RUNNING && side.copy.guard.isPresent()) {
+                || !side.image.startsWith(
+                        side.copy.job.id() + "-") // a further part restarts from the first part's directory
+                || side.state == JobHandover.RUNNING
+                        && side.copy.guard.flatMap(guard -> guard.image).isPresent()) {
             return;
         }
         follow(side).ifPresent(image -> {
@@ -208,15 +227,21 @@ record VirtualMoves(VirtualDaemon daemon) {
         }
         side.copy.allocation = daemon.cgroups.proxyOf(job);
         daemon.process.sleep(daemon.cluster.transferMillis());
-        if (job.isProtected()) {
+        if (job.isProtected() && job.position() > 0) {
+            side.copy.guard = Optional.of(new VirtualGuard(side.copy, Optional.empty(), side.moveId));
+        } else if (job.isProtected()) {
             daemon.reachStore();
             VirtualStore.Image image = side.image.isEmpty()
                     ? daemon.cluster.store.create(
                             side.moveId, new ImageLease(ImageLease.Stage.WITHDRAWN, side.moveId, daemon.machine.name))
                     : daemon.cluster.store.get(side.image).orElseThrow(() -> new IOException("the image is gone"));
-            side.copy.guard = Optional.of(new VirtualGuard(side.copy, image, side.moveId));
+            side.copy.guard = Optional.of(new VirtualGuard(side.copy, Optional.of(image), side.moveId));
         }
-        succeed(side);
+    }
+
+    /** Lets a further part run, after the commit of its first part. */
+    void commit(Side side) {
+        enter(side, side.state.afterReport(JobHandover.HANDED_OVER));
     }
 
     void succeed(Side side) throws IOException {

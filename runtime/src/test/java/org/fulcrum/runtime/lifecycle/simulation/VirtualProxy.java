@@ -215,7 +215,12 @@ final class VirtualProxy implements SlurmAllocation {
     private boolean restarts() {
         while (owner.wantsProtection) {
             try {
-                return ask(daemon -> daemon.lifecycle.slurm().answerSignal(pid, UserJob.UID));
+                if (position == 0) {
+                    return ask(daemon -> daemon.lifecycle.slurm().answerSignal(pid, UserJob.UID));
+                }
+                if (!ask(daemon -> daemon.lifecycle.slurm().delaysSignal(pid, UserJob.UID))) {
+                    return members().findAny().isEmpty();
+                }
             } catch (OperatorException e) {
                 if (!e.code().equals("not-now")) {
                     return false;
@@ -236,6 +241,8 @@ final class VirtualProxy implements SlurmAllocation {
         return switch (name) {
             case "SLURM_RESTART_COUNT" -> started.restarts() == 0 ? "" : Integer.toString(started.restarts());
             case "SLURM_JOB_NUM_NODES" -> Integer.toString(owner.parts);
+            case "SLURM_JOB_CPUS_PER_NODE" -> "1(x" + owner.parts + ")";
+            case "FULCRUM_NETWORK" -> "off"; // the model starts the parts itself
             case "FULCRUM_PROTECT" -> owner.wantsProtection ? "20s" : "";
             default -> "";
         };

@@ -26,7 +26,7 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
         Optional<Reason> refusal = daemon.cluster.ownerOf(job).hasChangedFile
                 ? Optional.of(Obstacle.CHANGED_FILE.blocker("a file has changed"))
                 : daemon.moves.refusal(job);
-        return (refusal.isPresent() ? refusal : takeOut(entry, false))
+        return (refusal.isPresent() ? refusal : takeOut(entry, Optional.of(options)))
                 .<MoveResult>map(reason -> new MoveResult.Refused(List.of(reason)))
                 .orElse(new MoveResult.Moved(
                         new MoveCost(Job.STORAGE, daemon.machine.name, VirtualMachine.JOB_BYTES, 1, 1)));
@@ -34,13 +34,14 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
 
     @Override
     public void end(StoreEntry entry, int signal) throws OperatorException {
-        Optional<Reason> failure = takeOut(entry, true);
+        Optional<Reason> failure = takeOut(entry, Optional.empty());
         if (failure.isPresent()) {
             throw new OperatorException(failure.get().code(), failure.get().text());
         }
     }
 
-    private Optional<Reason> takeOut(StoreEntry entry, boolean endsJob) throws OperatorException {
+    /** Without options, this ends the job. */
+    private Optional<Reason> takeOut(StoreEntry entry, Optional<ResumeOptions> options) throws OperatorException {
         StoredJob label = entry.label().orElseThrow();
         VirtualMoves.Side side;
         try {
@@ -49,20 +50,65 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
         } catch (IOException e) {
             return Optional.of(Obstacle.TARGET.blocker(Failures.describe(e)));
         }
-        side.endsJob = endsJob;
+        side.endsJob = options.isEmpty();
         Reason failure = Obstacle.BUSY.blocker("another node has taken the job");
-        try {
-            VirtualStore.Image image = takeLease(side);
-            if (endsJob) {
+        try (VirtualBarrier barrier = new VirtualBarrier(daemon)) {
+            try {
+                VirtualStore.Image image = takeLease(side);
+                if (options.isPresent()) {
+                    prepare(side, image, label);
+                    inviteParts(barrier, side, label, options.get());
+                    daemon.moves.build(side);
+                    side.copy.restartedParts = barrier.await();
+                }
                 daemon.moves.succeed(side);
-            } else {
-                build(side, image, label);
+            } catch (IOException e) {
+                failure = JobRefused.reasonOf(e, Obstacle.TARGET);
             }
-        } catch (IOException e) {
-            failure = JobRefused.reasonOf(e, Obstacle.TARGET);
+            daemon.moves.leave(side);
+            return daemon.moves.outcome(side) ? Optional.empty() : Optional.of(failure);
         }
-        daemon.moves.leave(side);
-        return daemon.moves.outcome(side) ? Optional.empty() : Optional.of(failure);
+    }
+
+    /** Asks only the best node of each part. After a refusal, the whole restart is repeated. */
+    private static void inviteParts(
+            VirtualBarrier barrier, VirtualMoves.Side first, StoredJob label, ResumeOptions options)
+            throws IOException {
+        if (options.partNodes().size() != label.parts().size()
+                || options.partNodes().stream().anyMatch(List::isEmpty)) {
+            throw new JobRefused(Obstacle.REFUSED, "the job needs nodes for all of its parts");
+        }
+        for (StoredJob part : label.parts()) {
+            barrier.invite(
+                    options.partNodes().get(part.job().position() - 1).getFirst(),
+                    home -> new VirtualResumes(home).restartPart(barrier, first, part.job()));
+        }
+    }
+
+    /** A further part commits only if the first part has given it a deadline. Returns whether it runs. */
+    private boolean restartPart(VirtualBarrier barrier, VirtualMoves.Side first, Job part) throws OperatorException {
+        try {
+            Optional<Reason> refusal = daemon.moves.refusal(part);
+            if (refusal.isPresent()) {
+                throw new JobRefused(refusal.get());
+            }
+            VirtualMoves.Side side =
+                    daemon.moves.admit(part, part.id() + "-" + daemon.cluster.nextNumber(), Job.STORAGE, first.image);
+            side.copy.restarts = first.copy.restarts;
+            try {
+                daemon.moves.build(side);
+                barrier.arrive(daemon, side.copy);
+                if (side.copy.guard.orElseThrow().isUsable) {
+                    daemon.moves.succeed(side);
+                    daemon.moves.commit(side);
+                }
+            } finally {
+                daemon.moves.leave(side);
+            }
+            return side.state.runs();
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.TARGET.code(), Failures.describe(e));
+        }
     }
 
     private VirtualStore.Image takeLease(VirtualMoves.Side side) throws IOException {
@@ -78,12 +124,15 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
         return image.orElseThrow();
     }
 
-    private void build(VirtualMoves.Side side, VirtualStore.Image image, StoredJob label) throws IOException {
+    private void prepare(VirtualMoves.Side side, VirtualStore.Image image, StoredJob label) {
         daemon.cluster.time.require(
                 !image.isSignalled || label.checkpoint().isEmpty(),
                 "a job restarts from a checkpoint with the effects of SIGTERM");
         side.copy.isSignalled = image.isSignalled;
-        if (label.job().isProtected() && image.lease.move().equals(side.moveId)) {
+        side.copy.restarts = label.parts().isEmpty() ? image.restarts : ++side.copy.owner.restarts;
+        if (label.job().isProtected()
+                && label.job().position() == 0
+                && image.lease.move().equals(side.moveId)) {
             int restarts = label.checkpoint().stream()
                     .mapToInt(checkpoint -> checkpoint.restarts() + 1)
                     .sum();
@@ -92,7 +141,6 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
                     daemon.machine.name,
                     new StoredJob.Checkpoint(0, 0, VirtualStore.LEASE_MILLIS, restarts)));
         }
-        daemon.moves.build(side);
     }
 
     @Override

@@ -34,9 +34,27 @@ final class VirtualStore {
             this.lease = lease;
         }
 
-        void write(JobCopy copy, boolean resumesAutomatically, List<StoredJob.Checkpoint> checkpoint) {
+        /** The value of {@link JobCopy#restarts} of the stored copy. */
+        int restarts;
+
+        void write(JobCopy copy, boolean resumesAutomatically) {
             isSignalled = copy.isSignalled;
-            label = Optional.of(new StoredJob(
+            restarts = copy.restarts;
+            label = Optional.of(labelOf(copy, resumesAutomatically, List.of()));
+        }
+
+        void writeCheckpoint(JobCopy first, List<JobCopy> further) {
+            List<StoredJob.Checkpoint> facts = List.of(new StoredJob.Checkpoint(1, 1, LEASE_MILLIS, 0));
+            isSignalled = first.isSignalled || further.stream().anyMatch(part -> part.isSignalled);
+            label = Optional.of(labelOf(first, true, facts)
+                    .withParts(further.stream()
+                            .map(part -> labelOf(part, true, facts))
+                            .toList()));
+        }
+
+        private static StoredJob labelOf(
+                JobCopy copy, boolean resumesAutomatically, List<StoredJob.Checkpoint> checkpoint) {
+            return new StoredJob(
                     copy.job,
                     USER,
                     List.of(),
@@ -52,7 +70,7 @@ final class VirtualStore {
                     checkpoint,
                     List.of(),
                     List.of(),
-                    List.of()));
+                    List.of());
         }
 
         StoreEntry entry() {
