@@ -1,6 +1,8 @@
 package org.fulcrum.lab;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
@@ -42,6 +44,17 @@ public final class Waits {
     public static void until(
             String what, Duration timeout, Duration interval, BooleanSupplier condition, Supplier<Object> state) {
         poll(what, timeout, _ -> interval.toNanos(), condition, state);
+    }
+
+    /** Repeats a command while a job refuses it because of a short-lived state. Returns the last result. */
+    public static Lab.CommandResult untilNotBusy(Duration timeout, Supplier<Lab.CommandResult> command) {
+        Deque<Lab.CommandResult> results = new ArrayDeque<>();
+        until(
+                "the job is not busy",
+                timeout,
+                () -> results.add(command.get()) && !results.getLast().errors().contains("job-busy"),
+                () -> results.getLast().errors());
+        return results.getLast();
     }
 
     private static void poll(

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.OpenNodes;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
@@ -108,6 +109,26 @@ class ProtectedJobsTest extends ProtectedJobLab {
             awaitProtected(job, 3);
             lab.on("n1");
             assertRanOnce(job);
+        }
+    }
+
+    /** The caller stays on n1, and gets the status of the restarted job. */
+    @SecondTier
+    @Test
+    void jobOfARemoteStartRestartsAfterAPowerFailure() throws IOException {
+        OpenNodes.openOnly(lab, "n2");
+        try (ScriptJob job = new ScriptJob(lab, "best --protect 1h", "exec $JOB >out 2>err", SCRIPT)) {
+            List.of("n1", "n3")
+                    .forEach(node -> lab.fulcrum(node, "undrain", node).requireSuccess());
+            assertEquals("n2", job.home());
+            step(job, 1);
+            job.order("checkpoint").requireSuccess();
+            step(job, 2);
+            lab.off("n2");
+            awaitProtected(job, 3);
+            lab.on("n2");
+            assertRanOnce(job);
+            assertEquals(5, job.callerResult().status());
         }
     }
 

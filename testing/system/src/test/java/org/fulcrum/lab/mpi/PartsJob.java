@@ -1,6 +1,5 @@
 package org.fulcrum.lab.mpi;
 
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonElement;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
@@ -137,7 +135,7 @@ final class PartsJob implements AutoCloseable {
 
     /** Writes a checkpoint. Repeats the order while the job is in a short-lived state. */
     void checkpoint() {
-        whenNotBusy(() -> order("checkpoint", id));
+        Waits.untilNotBusy(TIMEOUT, () -> order("checkpoint", id)).requireSuccess();
     }
 
     Lab.CommandResult order(String... words) {
@@ -162,20 +160,7 @@ final class PartsJob implements AutoCloseable {
      * state.
      */
     void move(String part, String node) {
-        whenNotBusy(() -> migrate(part, node));
-    }
-
-    private static void whenNotBusy(Supplier<Lab.CommandResult> order) {
-        AtomicReference<Lab.CommandResult> result = new AtomicReference<>();
-        Waits.until(
-                "the job is not busy",
-                TIMEOUT,
-                () -> {
-                    result.set(order.get());
-                    return !requireNonNull(result.get()).errors().contains("job-busy");
-                },
-                () -> requireNonNull(result.get()).errors());
-        requireNonNull(result.get()).requireSuccess();
+        Waits.untilNotBusy(TIMEOUT, () -> migrate(part, node)).requireSuccess();
     }
 
     /** Lets the job end, and returns its output. */
