@@ -315,13 +315,10 @@ class ApptainerTest extends ProtectedJobLab {
         }
     }
 
-    private Closeable installSetuid(boolean usesKernel) {
-        lab.exec(
-                        "n1",
-                        Checkout.labScript(Checkout.own(), "setuid-apptainer.sh")
-                                .toString(),
-                        Apptainer.IMAGES,
-                        usesKernel ? "yes" : "no")
+    /** The nodes do not see a checkout in /tmp. */
+    private Closeable installSetuid(boolean usesKernel) throws IOException {
+        String script = Files.readString(Checkout.labScript(Checkout.own(), "setuid-apptainer.sh"));
+        lab.exec("n1", "bash", "-c", script, "setuid-apptainer.sh", Apptainer.IMAGES, usesKernel ? "yes" : "no")
                 .requireSuccess();
         return () -> lab.exec("n1", "umount", "--lazy", "/home").requireSuccess();
     }

@@ -284,7 +284,7 @@ class ProtectedJobsTest extends ProtectedJobLab {
     @Test
     void metricCountsAJobWithoutACheckpointForThreeIntervals() throws IOException {
         String script =
-                "truncate -s 2G large; exec 5<>large; touch ready; until [ -e close ]; do sleep 0.05; done; exec 5>&-; "
+                "truncate -s 17G large; exec 5<>large; touch ready; until [ -e close ]; do sleep 0.05; done; exec 5>&-; "
                         + ScriptJob.PAUSE;
         try (ScriptJob job = new ScriptJob(lab, "here --protect 2s", "exec $JOB >out 2>&1", script)) {
             awaitOverdueJobs(1);
