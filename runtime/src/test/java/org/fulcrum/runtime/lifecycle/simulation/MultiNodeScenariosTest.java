@@ -1,10 +1,7 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
-import org.fulcrum.runtime.job.JobFaultPoint;
-
-import static org.junit.jupiter.api.Assertions.assertFalse;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -12,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -116,7 +114,6 @@ class MultiNodeScenariosTest {
             assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
             assertEquals(List.of(), job.running());
             assertFalse(cluster.store.has(job.id));
- 
         }
     }
 

@@ -3,7 +3,6 @@ package org.fulcrum.runtime.lifecycle.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
@@ -84,7 +83,7 @@ class RequestRatesTest {
                     job,
                     new VirtualMachine(cluster, "gone"),
                     new Job(job.id, "", "sh", UserJob.UID, "ann", 0, 1, 1, 0, 0, ""));
-            cluster.store.create(job.id + "-1", ImageLease.STORED).write(former, resumesAutomatically, List.of());
+            cluster.store.create(job.id + "-1", ImageLease.STORED).write(former, resumesAutomatically);
         }
     }
 }
