@@ -15,6 +15,7 @@ public final class CheckpointPlanner {
     private long hotBytes;
 
     private boolean changesMost;
+    private boolean outrunsBuffers;
     private int findingsAge;
     private long lastRoundBytes;
     private long memoryBytes;
@@ -24,6 +25,7 @@ public final class CheckpointPlanner {
         if (++findingsAge >= FINDINGS_LIFETIME) {
             hotBytes = 0;
             changesMost = false;
+            outrunsBuffers = false;
         }
         memoryBytes = bytes;
         lastRoundBytes = 0;
@@ -39,16 +41,36 @@ public final class CheckpointPlanner {
     }
 
     /**
-     * Begins the next round, or returns false if the job must be frozen now. Each round is at most half of the previous
-     * one.
+     * Begins the next round to the disk, or returns false after the last one. Each round is at most half of the
+     * previous one, apart from the memory by which the job has grown.
      */
-    public boolean beginRound(long restBytes) {
-        if (lastRoundBytes > 0 && restBytes > lastRoundBytes / 2) {
-            hotBytes = restBytes;
+    public boolean beginRound(long storedBytes, long restBytes) {
+        long grownBytes = Math.max(0, storedBytes + restBytes - memoryBytes);
+        memoryBytes += grownBytes;
+        if (lastRoundBytes > 0 && restBytes - grownBytes > lastRoundBytes / 2) {
+            hotBytes = restBytes - grownBytes;
             findingsAge = 0;
         }
         lastRoundBytes = restBytes;
         return isWorthRound(restBytes);
+    }
+
+    /**
+     * Returns whether a last round should go into the buffers, where it does not wait for the disk. The buffers must
+     * still have room for the pause if the job changes all of these pages again.
+     */
+    public boolean isWorthBufferedRound(long restBytes, long bufferBytes) {
+        return !outrunsBuffers && restBytes > PAUSE_BYTES && restBytes <= bufferBytes / 2;
+    }
+
+    /** If this round has halved the rest, the disk was slow, and the memory is not hot. */
+    public void endBufferedRound(long roundBytes, long restBytes) {
+        if (restBytes > roundBytes / 2) {
+            outrunsBuffers = true;
+            findingsAge = 0;
+        } else {
+            hotBytes = 0;
+        }
     }
 
     private boolean isWorthRound(long bytes) {

@@ -44,7 +44,7 @@ public final class JobIncrements implements AutoCloseable {
     }
 
     /**
-     * Stores memory while the job runs, until the rest is worth no further round.
+     * Writes memory to the disk while the job runs, until the rest is worth no further round.
      *
      * @param large the processes that are worth tracking, by their pids in the job
      * @param members returns the local pids of all processes of the job
@@ -61,15 +61,33 @@ public final class JobIncrements implements AutoCloseable {
         planner.noteChanges(storedBytes, PageFiles.bytesOf(memory.current()));
         files.retainPages(memory.current());
         files.compact(memory::forget);
-        while (planner.beginRound(memory.unstoredBytes())) {
-            memory.storeRound(
-                    (pid, pages, source) -> store(writer, pid, pages, Content.of(pages.bytes(), pages, source::read)),
-                    members.get());
+        while (planner.beginRound(PageFiles.bytesOf(memory.current()), memory.unstoredBytes())) {
+            storeRound(writer, members.get());
             writer.sync();
             memory.scan();
         }
-        writer.prepare(memory.unstoredBytes());
         return PageFiles.bytesOf(memory.current()) + memory.unstoredBytes();
+    }
+
+    /** Prepares the buffers for the pause. If much memory has changed, it goes there while the job still runs. */
+    public void fillBuffers(SealedWriter writer, Supplier<Set<Integer>> members) throws IOException {
+        memory.scan();
+        if (!planner.isWorthBufferedRound(memory.unstoredBytes(), writer.bufferBytes())) {
+            writer.prepare(memory.unstoredBytes());
+            return;
+        }
+        writer.prepare(memory.unstoredBytes() + CheckpointPlanner.PAUSE_BYTES);
+        memory.scan();
+        long roundBytes = memory.unstoredBytes();
+        storeRound(writer, members.get());
+        memory.scan();
+        planner.endBufferedRound(roundBytes, memory.unstoredBytes());
+    }
+
+    private void storeRound(SealedWriter writer, Set<Integer> members) throws IOException {
+        memory.storeRound(
+                (pid, pages, source) -> store(writer, pid, pages, Content.of(pages.bytes(), pages, source::read)),
+                members);
     }
 
     private void store(SealedWriter writer, int pid, PageRuns pages, Content content) throws IOException {

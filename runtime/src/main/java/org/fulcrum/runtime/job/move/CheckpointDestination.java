@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
@@ -111,11 +113,12 @@ public final class CheckpointDestination extends ImageDestination {
         boolean unusedWhole = guard.sync(); // so the pause need not wait for the job's earlier writes
         hasValidIncrements = false;
         files = new CheckpointDraft(draft.directory(), home.epoch(), context.agentOf(move.user(), 0));
+        Supplier<Set<Integer>> members = () -> context.home().members(move.job());
         long trackedBytes = increments.storeRounds(
-                files.pages(),
-                JobPrecopy.largeProcesses(context, preflight, handover, progress.timing()),
-                () -> context.home().members(move.job()));
+                files.pages(), JobPrecopy.largeProcesses(context, preflight, handover, progress.timing()), members);
         files.image().prepare(Math.max(0, offeredBytes - Math.max(trackedBytes, increments.storedBytes())));
+        awaitPeers(); // the memory changes while this part waits for a slower one
+        increments.fillBuffers(files.pages(), members);
     }
 
     @Override

@@ -36,6 +36,9 @@ final class BlockFile implements AutoCloseable {
 
     private static final long CACHED_BYTES = 64L << 20;
 
+    /** A file that keeps the disk busy gains nothing from more buffers, and each one costs memory. */
+    private static final int STREAM_BUFFERS = 64;
+
     private final UserAgent agent;
     private final String path;
     private final int fd;
@@ -45,11 +48,16 @@ final class BlockFile implements AutoCloseable {
     private final int bufferCount;
     private final boolean isDirect;
     private Runnable completion = () -> {};
+    private int buffersInUse;
+
+    /** A block that uses the first buffer. */
+    private long origin;
 
     /** Opens a file. Nothing else may use the agent until this object is closed. */
     BlockFile(UserAgent agent, String path, int flags, int bufferCount) throws IOException {
         this.agent = agent;
         this.bufferCount = bufferCount;
+        buffersInUse = Math.min(bufferCount, STREAM_BUFFERS);
         this.path = path;
         fd = agent.require("opening " + path, Nr.OPEN, path, flags | O_NOFOLLOW | O_NONBLOCK, 0600);
         boolean writes = (flags & O_ACCMODE) != O_RDONLY;
@@ -68,7 +76,21 @@ final class BlockFile implements AutoCloseable {
 
     /** Returns the memory of a block. Blocks use the buffers in turn. */
     NativeMemory buffer(long block) {
-        return buffers.part(block % bufferCount * BLOCK_BYTES, BLOCK_BYTES);
+        return buffers.part(offsetOf(block), BLOCK_BYTES);
+    }
+
+    private long offsetOf(long block) {
+        return (block - origin) % buffersInUse * BLOCK_BYTES;
+    }
+
+    int buffersInUse() {
+        return buffersInUse;
+    }
+
+    /** Lets the later blocks use all buffers. This block keeps its buffer, and all earlier ones must be written. */
+    void useAllBuffers(long block) {
+        origin = block - offsetOf(block) / BLOCK_BYTES;
+        buffersInUse = bufferCount;
     }
 
     long size() {
@@ -80,7 +102,7 @@ final class BlockFile implements AutoCloseable {
         await();
         int nr = writes ? Nr.PWRITE64 : Nr.PREAD64;
         String action = (writes ? "writing " : "reading ") + path;
-        long address = buffersInAgent + block % bufferCount * BLOCK_BYTES;
+        long address = buffersInAgent + offsetOf(block);
         long offset = block * BLOCK_BYTES;
         LongSupplier result = agent.begin(nr, fd, address, bytes, offset);
         completion = () -> {

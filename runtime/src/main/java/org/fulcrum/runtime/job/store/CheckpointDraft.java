@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The image and the page file of a checkpoint that no label names yet. Closing removes both, unless they are kept. */
 public final class CheckpointDraft implements AutoCloseable {
     /** Max size of the buffers of each file. */
-    private static final long MAX_BUFFER_BYTES = 256L << 20;
+    private static final long MAX_BUFFER_BYTES = 1L << 30;
 
     /** The buffers of each file take at most one of this many bytes of the free memory. */
     private static final int BUFFER_SHARE = 16;

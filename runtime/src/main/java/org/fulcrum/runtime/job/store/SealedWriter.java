@@ -66,6 +66,11 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
         block = file.buffer(0);
     }
 
+    /** Returns the size of the buffers after {@link #prepare}. */
+    public long bufferBytes() {
+        return (long) bufferCount * BlockFile.BLOCK_BYTES;
+    }
+
     /**
      * Makes the next writes as short as possible. Empties the buffers, and creates their pages for this many bytes. The
      * thread then rests until the buffers are full, so that it takes no processor from a pause.
@@ -73,6 +78,7 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     public synchronized void prepare(long bytes) {
         start(file::await);
         awaitTasks(0);
+        file.useAllBuffers(number);
         gate = new CompletableFuture<>();
         tasks.add(gate);
         block.clear(position, Math.min(bytes, BlockFile.BLOCK_BYTES - position));
@@ -148,7 +154,7 @@ public final class SealedWriter implements ImageWriter, AutoCloseable {
     private int makeRoom(int bytes) throws IOException {
         if (position + BlockSeal.ITEM_HEAD_BYTES + bytes > ROOM_BYTES) {
             endBlock(BlockFile.BLOCK_BYTES);
-            awaitTasks(bufferCount - 2);
+            awaitTasks(file.buffersInUse() - 2);
             block = file.buffer(++number);
             position = 0;
             observer.reached(number * BlockFile.BLOCK_BYTES);

@@ -15,7 +15,9 @@ class CheckpointPlannerTest {
 
     private List<Boolean> rounds(long memoryBytes, long... rests) {
         assertTrue(planner.begin(memoryBytes));
-        return LongStream.of(rests).mapToObj(planner::beginRound).toList();
+        return LongStream.of(rests)
+                .mapToObj(rest -> planner.beginRound(memoryBytes - rest, rest))
+                .toList();
     }
 
     @Test
@@ -39,6 +41,46 @@ class CheckpointPlannerTest {
             assertFalse(planner.begin(GIB));
         }
         assertTrue(planner.begin(GIB));
+    }
+
+    @Test
+    void memoryThatAStartingJobFillsIsNotHot() {
+        assertTrue(planner.begin(GIB));
+        assertTrue(planner.beginRound(0, GIB));
+        assertTrue(planner.beginRound(GIB, 3 * GIB));
+        assertFalse(planner.beginRound(4 * GIB, 0));
+        assertTrue(planner.keepsTracking());
+    }
+
+    @Test
+    void roundsEndForAJobThatFreesAndAllocatesTheSameAmount() {
+        assertTrue(planner.begin(GIB));
+        assertTrue(planner.beginRound(0, GIB));
+        assertFalse(planner.beginRound(0, GIB));
+    }
+
+    @Test
+    void bufferedRoundLeavesRoomForThePause() {
+        assertFalse(planner.isWorthBufferedRound(CheckpointPlanner.PAUSE_BYTES, GIB));
+        assertTrue(planner.isWorthBufferedRound(GIB / 2, GIB));
+        assertFalse(planner.isWorthBufferedRound(GIB / 2 + 1, GIB));
+    }
+
+    @Test
+    void slowDiskDoesNotEndTheRoundsOfLaterCheckpoints() {
+        assertEquals(List.of(true, false), rounds(GIB / 2, GIB / 2, GIB / 2));
+        planner.endBufferedRound(GIB / 2, GIB / 16);
+        assertEquals(List.of(true), rounds(GIB / 2, GIB / 2));
+    }
+
+    @Test
+    void jobThatOutrunsABufferedRoundGetsNoneForAWhile() {
+        planner.endBufferedRound(GIB / 2, GIB / 2);
+        for (int i = 1; i <= CheckpointPlanner.FINDINGS_LIFETIME; i++) {
+            assertFalse(planner.isWorthBufferedRound(GIB / 2, GIB));
+            assertTrue(planner.begin(8 * GIB));
+        }
+        assertTrue(planner.isWorthBufferedRound(GIB / 2, GIB));
     }
 
     @Test
