@@ -89,7 +89,13 @@ class SlurmSitesTest extends SlurmSite {
         run("cd " + slurm
                 + "; set -- $(scontrol --version | tr -c '0-9\\n' ' '); gcc -shared -fPIC -o private.so -DVERSION=$(($1 << 16 | ${2#0} << 8 | $3)) private.c;"
                 + " echo required $PWD/private.so >plugstack.conf; scontrol reconfigure");
-        return () -> run("rm " + slurm + "/plugstack.conf; scontrol reconfigure");
+        return () -> {
+            run("rm " + slurm + "/plugstack.conf; scontrol reconfigure");
+            // The plugin leaves its directories behind, and the next test counts the files in them.
+            for (String node : List.of("n1", "n2", "n3")) {
+                BatchJob.shell(lab, node, "rm -rf /tmp/private.*");
+            }
+        };
     }
 
     @Test
