@@ -90,7 +90,7 @@ final class Benches {
                     nodes -> ProtectBench.measure()),
             new NamedBench(
                     "protect-parts",
-                    "protected multi-node jobs: the pause of a checkpoint, and the restart",
+                    "protected multi-node jobs: LAMMPS, the pause of a checkpoint, and the restart",
                     nodes -> ProtectBench.measureParts()),
             new NamedBench(
                     "protect-work",

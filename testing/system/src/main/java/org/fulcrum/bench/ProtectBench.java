@@ -11,11 +11,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.MpiPrograms;
 
 /** Measures protected jobs: the pause and the size of a checkpoint, and the restart. */
 final class ProtectBench {
     private static final int SAMPLES = 7;
     private static final int RESTARTS = 3;
+    private static final int LAMMPS_PAIRS = 24;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String PROTECT = "--protect 1h";
     private static final double TENTH_MEGABYTES = (1L << 30) / 10.0 / 1e6;
@@ -36,6 +38,30 @@ final class ProtectBench {
                 time.sleep(0.005); now = time.time()
                 if now - last > 0.01: print(now - last - 0.005, now, file=pauses)
                 last = now
+            """;
+
+    /**
+     * A protected and an unprotected job take turns, and each one is first in every other pair. A turn is a short run
+     * of LAMMPS with dump files. The arguments are the input, the options of the first job, and the number of pairs.
+     */
+    private static final String LAMMPS = """
+            set -e; options=("$1" '')
+            sed '/^run/i dump 1 all atom 100 dump.${slice}.*' "$0" >in
+            worker='for ((i = 0; i < $0; i++)); do until [ -e go$i ]; do sleep 0.2; done
+              mpirun --allow-run-as-root -n 2 --map-by node --bind-to none --mca btl tcp,self lmp -in ../in -var slice $i -var steps 300
+              touch done$i; done; until [ -e go ]; do sleep 0.2; done'
+            for job in 0 1; do
+              mkdir $job
+              env -C $job fulcrum run --nodes n1,n2 --name lammps$job ${options[job]} -- bash -ec "$worker" $2 </dev/null >$job/out 2>&1 &
+              pids+=($!)
+            done
+            is_protected() { fulcrum jobs --state running --name lammps0 | grep -q 'its last checkpoint is'; }
+            until is_protected; do kill -0 ${pids[0]}; sleep 1; done
+            for ((turn = 0; turn < 2 * $2; turn++)); do
+              job=$(((turn + turn / 2) % 2)); touch $job/go$((turn / 2))
+              until [ -e $job/done$((turn / 2)) ]; do kill -0 ${pids[job]}; sleep 0.2; done
+            done
+            is_protected; touch 0/go 1/go; wait ${pids[0]}; wait ${pids[1]}
             """;
 
     private final Lab lab;
@@ -60,21 +86,42 @@ final class ProtectBench {
         }
     }
 
-    /** Compares a job with two such parts with a job on one node. */
+    /** Measures protected jobs with two parts. */
     static List<Measurement> measureParts() throws IOException, InterruptedException {
         try (Lab lab = Lab.up("bench-protect", 3)) {
             RuntimeUsage.awaitWarmUp(lab);
             ProtectBench bench = new ProtectBench(lab);
+            Measurement lammps = bench.lammps();
             double[][] pauses = {new double[RESTARTS], new double[RESTARTS]};
             for (int i = 0; i < RESTARTS; i++) {
                 pauses[0][i] = bench.laterPause(true);
                 pauses[1][i] = bench.laterPause(false);
             }
             return List.of(
+                    lammps,
                     Measurement.withBaseline(
                             "pause of two parts with 1 GiB each", "s", pauses[0], "one such job alone", pauses[1]),
                     bench.restart(true));
         }
+    }
+
+    private Measurement lammps() throws IOException {
+        directory = Files.createTempDirectory(lab.stateDirectory(), "lammps");
+        MpiPrograms.compile(directory.resolve("mpi"));
+        shell(LAMMPS, "mpi/melt.lammps", PROTECT, Integer.toString(LAMMPS_PAIRS));
+        return Measurement.withBaseline(
+                "LAMMPS on two nodes, protected",
+                "s",
+                loopSeconds("0"),
+                "unprotected in a job network",
+                loopSeconds("1"));
+    }
+
+    private double[] loopSeconds(String job) throws IOException {
+        return Files.readAllLines(directory.resolve(job).resolve("out")).stream()
+                .filter(line -> line.startsWith("Loop time of "))
+                .mapToDouble(line -> Double.parseDouble(line.split(" ", -1)[3]))
+                .toArray();
     }
 
     private double laterPause(boolean hasParts) throws IOException, InterruptedException {

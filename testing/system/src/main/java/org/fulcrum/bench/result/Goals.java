@@ -19,7 +19,6 @@ final class Goals {
             entry("small rank, whole migration", 0.25),
             entry("small rank, run time that one migration adds", 0.4),
             entry("large rank, whole migration", 1.5),
-            entry("uneven job, 2 per core", 1.05),
             entry("uneven job, 6 per core", 1.05),
             // Containers
             entry("pause in Apptainer, less one mount", 2.0),
@@ -29,7 +28,11 @@ final class Goals {
             entry("random reads, protected", 1.1),
             entry("a new SQLite database, protected", 1.5),
             entry("unpacking 5,000 files, protected", 2.0),
-            entry("one SELECT in a database of 40 MB, protected", 2.0));
+            entry("one SELECT in a database of 40 MB, protected", 2.0),
+            // Protected multi-node jobs
+            entry("LAMMPS on two nodes, protected", 1.02),
+            entry("pause of two parts with 1 GiB each", 2.5),
+            entry("from the end of the lease to two running parts of 1 GiB", 1.5));
 
     private Goals() {}
 }
