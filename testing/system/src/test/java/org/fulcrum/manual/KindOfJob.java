@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Checkout;
 
-/** The rows of the table in what-moves.md. {@code KindsOfJobsTest} and {@code SlurmKindsOfJobsTest} run its cells. */
+/** The rows of the table in docs/users/what-moves.md. Tests with and without Slurm run its cells. */
 public enum KindOfJob {
     ONE_NODE("a script or program on one node"),
     CONTAINER("in [Apptainer]"),
