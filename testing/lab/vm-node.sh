@@ -16,11 +16,14 @@ mount -t tmpfs tmpfs /run
 mkdir -p /run/fulcrum
 mount -t cgroup2 cgroup2 /sys/fs/cgroup
 if [ -z "$node" ]; then
-  mkdir -p /run/lock /run/shared-lib
+  repository=${BASH_SOURCE[0]%/testing/lab/*}
+  mkdir -p /run/lock /run/shared-lib /run/repository
+  mount --bind "$repository" /run/repository # the new /tmp could hide it
   # The last lab of the surrounding machine removes /var/lib/fulcrum-lab, and a mount on it would disappear.
   mount --bind /var/lib /run/shared-lib
   for directory in /tmp /dev/shm /var/lib; do mount -t tmpfs tmpfs "$directory"; done
   find /run/shared-lib -mindepth 1 -maxdepth 1 ! -name fulcrum-lab -exec ln -st /var/lib {} +
+  [ -d "$repository" ] || mount --mkdir --bind /run/repository "$repository"
   ln -s /proc/self/fd /dev/fd
   ln -s /proc/self/fd/0 /dev/stdin
   ip link set lo up
