@@ -78,7 +78,12 @@ public final class Inlet {
      */
     private long readTail(long head) throws RingException {
         long tail = ring.tail();
-        if (tail >>> 1 < Math.max(position, ring.dataBytes()) || !ring.areValidCounters(head, tail >>> 1)) {
+        // While an earlier stream still writes, the tail can be more than one ring ahead of a head that was read first.
+        long laterHead = Math.min(ring.head(), tail >>> 1);
+        if (tail >>> 1 < Math.max(position, ring.dataBytes())
+                || head < 0
+                || head > laterHead
+                || !ring.areValidCounters(laterHead, tail >>> 1)) {
             throw new RingException("invalid ring counters: head " + head + ", tail " + (tail >>> 1) + ", size "
                     + ring.dataBytes() + " bytes, last known tail " + position);
         }
@@ -123,7 +128,7 @@ public final class Inlet {
             if (present < 0 || records.endOfLastComplete(0, present) != present) {
                 throw new RingException("the records begin at position " + from + ", but the ring ends at " + position);
             }
-            long freeBytes = ring.dataBytes() - (position - head);
+            long freeBytes = Math.max(0, ring.dataBytes() - (position - head));
             long end = records.endOfLastComplete(present, Math.min(bytes.byteSize(), present + freeBytes));
             if (end == present) {
                 return Outcome.FULL;
