@@ -79,13 +79,14 @@ public final class Inlet {
     private long readTail(long head) throws RingException {
         long tail = ring.tail();
         // While an earlier stream still writes, the tail can be more than one ring ahead of a head that was read first.
-        long laterHead = Math.min(ring.head(), tail >>> 1);
+        long secondHead = ring.head();
+        long laterHead = Math.min(secondHead, tail >>> 1);
         if (tail >>> 1 < Math.max(position, ring.dataBytes())
                 || head < 0
                 || head > laterHead
                 || !ring.areValidCounters(laterHead, tail >>> 1)) {
-            throw new RingException("invalid ring counters: head " + head + ", tail " + (tail >>> 1) + ", size "
-                    + ring.dataBytes() + " bytes, last known tail " + position);
+            throw new RingException("invalid ring counters: head " + head + " and then " + secondHead + ", tail "
+                    + (tail >>> 1) + ", size " + ring.dataBytes() + " bytes, last known tail " + position);
         }
         position = tail >>> 1;
         return tail;
