@@ -140,7 +140,7 @@ final class Benches {
                     nodes -> SlurmOverhead.measure()),
             new NamedBench(
                     "reboot",
-                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 65 minutes",
+                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 80 minutes",
                     nodes -> Stream.concat(RebootBench.measure().stream(), RebootMix.measure().stream())
                             .toList()));
 
