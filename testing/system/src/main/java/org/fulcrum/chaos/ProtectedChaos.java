@@ -54,12 +54,13 @@ final class ProtectedChaos {
     Tally runAll() throws InterruptedException {
         System.err.println("chaos: seed " + options.seed());
         try {
-            NodeOutages outages = new NodeOutages(lab, new GlusterVolume(lab), hasParts() ? COHERENT : "");
+            GlusterVolume volume = new GlusterVolume(lab);
+            NodeOutages outages = new NodeOutages(lab, volume, hasParts() ? COHERENT : "");
             for (String node : NODES) {
                 outages.prepare(node);
             }
             for (int done = 0; done < options.moves(); done += OUTAGES_PER_SET) {
-                startJobs();
+                startJobs(volume);
                 disturb(outages, done, Math.min(options.moves(), done + OUTAGES_PER_SET));
                 finishJobs();
             }
@@ -73,11 +74,12 @@ final class ProtectedChaos {
         return options.subject() == ChaosOptions.Subject.PROTECTED_PARTS;
     }
 
-    private void startJobs() throws IOException {
+    private void startJobs(GlusterVolume volume) throws IOException {
         List<ProtectedChaosJob> started = new ArrayList<>();
         for (int i = 0; i < options.programs(); i++) {
             started.add(new ProtectedChaosJob(
                     lab,
+                    volume,
                     IntStream.range(i, hasParts() ? i + 2 : i + 1)
                             .mapToObj(index -> NODES.get(index % NODES.size()))
                             .toList()));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.fulcrum.lab.GlusterVolume;
 import org.fulcrum.lab.Lab;
 
 /** A protected job that runs {@code files.py} on the volume of a lab. Thread-safe. */
@@ -27,26 +28,33 @@ final class ProtectedChaosJob {
                 'HOME=$0 exec fulcrum run $1 --protect 3s --protect-except "$0" -- /usr/bin/python3 -I "$0/files.py" "$0" >out 2>&1' "$1" "$2" </dev/null >/dev/null 2>&1
             """;
 
+    /** $2 is the server's copy of $0. It tells a wrong file from a stale cache of the node. */
     private static final String COMPARE = """
             mkdir "$1/undisturbed" && cd "$1/undisturbed" && umask 22 || exit
             /usr/bin/python3 -I ../files.py "$(wc -l <"$0/numbers")" >out 2>&1
             list() { find "$1" -mindepth 1 -printf '%P %y %m\\n' | sort; }
-            { diff -r . "$0"; diff <(list .) <(list "$0"); } | head -n 20
+            differences() { { diff -r . "$1"; diff <(list .) <(list "$1"); } | head -n 20 | grep .; }
+            differences "$0" || exit 0
+            cmp -l table "$0/table" |
+              awk 'NR == 1 { first = $1 } { last = $1 } END { if (NR) print "table:", NR, "wrong bytes, from", first, "to", last }'
+            echo "on the server:"; differences "$2" || echo "no difference"
             """;
 
     private final Lab lab;
     private final Path control;
     private final String directory;
+    private final Path directoryOnServer;
     private final int partCount;
     private final String id;
 
     /** Starts the job with one part per home, and waits for its first checkpoint. */
-    ProtectedChaosJob(Lab lab, List<String> homes) throws IOException {
+    ProtectedChaosJob(Lab lab, GlusterVolume volume, List<String> homes) throws IOException {
         String home = homes.getFirst();
         partCount = homes.size();
         this.lab = lab;
         control = Files.createTempDirectory(lab.stateDirectory(), LABEL);
         directory = "/mnt/" + control.getFileName();
+        directoryOnServer = volume.file(control.getFileName().toString());
         try (InputStream script = Objects.requireNonNull(ProtectedChaosJob.class.getResourceAsStream("files.py"))) {
             Files.copy(script, control.resolve("files.py"));
         }
@@ -137,7 +145,8 @@ final class ProtectedChaosJob {
         }
         Files.createFile(control.resolve("end"));
         Lab.CommandResult end = lab.exec(node, ChaosLab.NODE_TIMEOUT, "fulcrum", "wait", id);
-        Lab.CommandResult comparison = lab.exec(node, "bash", "-c", COMPARE, directory, control.toString());
+        Lab.CommandResult comparison =
+                lab.exec(node, "bash", "-c", COMPARE, directory, control.toString(), directoryOnServer.toString());
         overlap()
                 .or(() -> Optional.of(comparison.errors() + comparison.text())
                         .filter(differences -> !differences.isEmpty()))
