@@ -58,6 +58,7 @@ public final class FileControl {
     public static final int TIOCGSID = 0x5429;
     public static final int TIOCSPTLCK = 0x4004_5431;
     public static final int TFD_IOC_SET_TICKS = 0x4008_5400;
+    public static final int POSIX_FADV_RANDOM = 1;
     public static final int POSIX_FADV_SEQUENTIAL = 2;
     public static final int POSIX_FADV_DONTNEED = 4;
     public static final int KCMP_FILE = 0;

@@ -1,15 +1,10 @@
 package org.fulcrum.runtime.job.examination;
 
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOATIME;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -20,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
@@ -123,11 +117,7 @@ public final class PidFiles {
     }
 
     private String read(String path) {
-        long fd = agent.call(Nr.OPEN, path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_NOATIME);
-        ByteBuffer content = struct(MAX_BYTES);
-        agent.call(Nr.READ, fd, content, MAX_BYTES);
-        agent.call(Nr.CLOSE, fd);
-        return SystemCalls.text(content, 0);
+        return SystemCalls.text(FileCalls.readStart(agent, path, O_NOATIME, MAX_BYTES), 0);
     }
 
     /** A number among other text counts only with a typical name of the file, or beside the name of this node. */

@@ -1,13 +1,9 @@
 package org.fulcrum.runtime.job.examination;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
-
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
-import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 
@@ -40,10 +36,7 @@ public final class SqliteFiles {
     }
 
     private static Optional<ByteBuffer> headerOf(UserAgent agent, String path) {
-        ByteBuffer start = struct(HEADER_BYTES);
-        long fd = agent.call(Nr.OPEN, path, O_NOFOLLOW | O_NONBLOCK);
-        agent.call(Nr.READ, fd, start, HEADER_BYTES);
-        agent.call(Nr.CLOSE, fd);
+        ByteBuffer start = FileCalls.readStart(agent, path, 0, HEADER_BYTES);
         return SystemCalls.text(start, 0).equals(MARK)
                 ? Optional.of(start.order(ByteOrder.BIG_ENDIAN))
                 : Optional.empty();

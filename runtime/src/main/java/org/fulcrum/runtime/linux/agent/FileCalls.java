@@ -3,9 +3,14 @@ package org.fulcrum.runtime.linux.agent;
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
 import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
 import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
+import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_DONTNEED;
+import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_RANDOM;
 import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
+import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.PATH_MAX;
+import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
@@ -103,6 +108,26 @@ public final class FileCalls {
         ByteBuffer system = struct(STATFS_BYTES);
         return calls.call(Nr.STATFS, path, system) == 0
                 && Set.of(NFS_MAGIC, FUSE_MAGIC, BEEGFS_MAGIC).contains(system.getLong(0));
+    }
+
+    /**
+     * Returns the first bytes of a file, at most one page, filled up with zeros. Leaves no page in the cache that the
+     * job would read after another node has changed it.
+     *
+     * @param flags further flags of open(2)
+     */
+    public static ByteBuffer readStart(SystemCalls calls, String path, int flags, int bytes) {
+        ByteBuffer start = struct(bytes);
+        long fd = calls.call(Nr.OPEN, path, flags | O_NOFOLLOW | O_NONBLOCK);
+        if (fd >= 0) {
+            calls.call(Nr.FADVISE64, fd, 0, 0, POSIX_FADV_RANDOM); // no read-ahead
+            calls.call(Nr.READ, fd, start, bytes);
+            if (mayBeStale(calls, path)) {
+                calls.call(Nr.FADVISE64, fd, 0, PAGE_BYTES, POSIX_FADV_DONTNEED);
+            }
+            calls.call(Nr.CLOSE, fd);
+        }
+        return start;
     }
 
     /**
