@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/sendfile.h>
 #include <unistd.h>
 
 #include "caches.h"
@@ -18,6 +17,7 @@
 #include "identity.h"
 #include "large_files.h"
 #include "new_names.h"
+#include "reader.h"
 #include "running_calls.h"
 #include "support.h"
 #include "undo_log.h"
@@ -79,7 +79,7 @@ static void give_up_saving(const char *path)
 static void save_blocks(const struct target *target, struct file *file, off_t first, off_t end)
 {
 	static char bytes[BLOCK_BYTES];
-	int fd = -1;
+	struct reader reader = {.fd = -1};
 
 	for (off_t block = first; block < end && undo_log_is_whole(); block++) {
 		void *key = (void *)(block + 1);
@@ -88,15 +88,16 @@ static void save_blocks(const struct target *target, struct file *file, off_t fi
 		if (tfind(key, &file->blocks, compare_numbers) != NULL)
 			continue;
 		require(tsearch(key, &file->blocks, compare_numbers));
-		fd = fd < 0 ? target_open_current(target, first * BLOCK_BYTES, (end - first) * BLOCK_BYTES) : fd;
-		length = fd < 0 ? -1 : pread(fd, bytes, BLOCK_BYTES, block * BLOCK_BYTES);
+		if (reader.fd < 0)
+			reader = reader_open(target->path, O_NOFOLLOW, target->status.st_dev, end * BLOCK_BYTES);
+		length = reader.fd < 0 ? -1 : reader_read(&reader, bytes, BLOCK_BYTES, block * BLOCK_BYTES);
 		if (length < 0)
 			give_up_saving(target->path);
 		else if (may_copy(target->path, length))
 			undo_log_add(UNDO_BYTES, file->serial, target->path, &target->status, block * BLOCK_BYTES, bytes, (size_t)length);
 		copied += length;
 	}
-	target_close_current(target, fd, first * BLOCK_BYTES, 0); /* the kernel reads ahead */
+	reader_close(&reader);
 }
 
 static void save_large(const struct target *target, struct file *file, off_t bytes)
@@ -232,16 +233,14 @@ static void before_link(struct target *target, const struct target *name)
 
 static bool copy_content(const struct file *file, const struct target *name, const char *place)
 {
-	int from = target_open_current(name, 0, 0), to = open(place, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	bool has_own_tail = file->has_status && file->old_size < name->status.st_size && file->other_writes == 0;
-	off_t left = has_own_tail ? file->old_size : name->status.st_size;
-	ssize_t sent = from < 0 || to < 0 || !may_copy(name->path, left) ? -1 : 1;
-	bool is_copied;
+	off_t bytes = has_own_tail ? file->old_size : name->status.st_size;
+	struct reader from = reader_open(name->path, O_NOFOLLOW, name->status.st_dev, bytes);
+	int to = open(place, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	bool is_copied = from.fd >= 0 && to >= 0 && may_copy(name->path, bytes) && reader_copy(&from, to) >= 0 && fsync(to) == 0;
 
-	for (copied += left; left > 0 && sent > 0; left -= sent)
-		sent = sendfile(to, from, NULL, (size_t)left);
-	is_copied = sent >= 0 && fsync(to) == 0;
-	target_close_current(name, from, 0, 0);
+	copied += bytes;
+	reader_close(&from);
 	if (to >= 0)
 		close(to);
 	return is_copied;

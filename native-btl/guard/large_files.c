@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/sendfile.h>
 #include <sys/statvfs.h>
 
 #include "clones.h"
+#include "reader.h"
 #include "support.h"
 #include "undo_log.h"
 
@@ -78,15 +78,15 @@ static void add_block(struct copy *copy, const struct target *file, uint64_t ser
 }
 
 /* Returns how many bytes of the old copy the log can use, or -1 if a new copy is needed. */
-static off_t log_differences(struct copy *copy, int source, const struct target *file, uint64_t serial, off_t bytes, int64_t max_bytes)
+static off_t log_differences(struct copy *copy, struct reader *source, const struct target *file, uint64_t serial, int64_t max_bytes)
 {
 	int old = open(copy->place, O_RDONLY | O_CLOEXEC);
-	off_t usable = old < 0 ? -1 : MIN(bytes, lseek(old, 0, SEEK_END));
+	off_t bytes = source->end, usable = old < 0 ? -1 : MIN(bytes, lseek(old, 0, SEEK_END));
 
 	for (off_t offset = 0; offset < bytes && usable >= 0; offset += UNDO_BLOCK_BYTES) {
 		ssize_t length = MIN(UNDO_BLOCK_BYTES, bytes - offset);
 
-		if (pread(source, present, (size_t)length, offset) != length || (int64_t)copy->changed_count * UNDO_BLOCK_BYTES > max_bytes)
+		if (reader_read(source, present, (size_t)length, offset) != length || (int64_t)copy->changed_count * UNDO_BLOCK_BYTES > max_bytes)
 			usable = -1;
 		else if (pread(old, copied, (size_t)length, offset) != length || memcmp(present, copied, (size_t)length) != 0)
 			add_block(copy, file, serial, offset, (size_t)length);
@@ -97,18 +97,16 @@ static off_t log_differences(struct copy *copy, int source, const struct target 
 }
 
 /* The copy must not fill the checkpoint directory, which all jobs need. */
-static bool make_copy(int source, const char *place, off_t bytes)
+static bool make_copy(struct reader *source, const char *place)
 {
 	int to = open(place, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), error = to < 0 ? errno : 0;
 	struct statvfs system;
+	off_t sent;
 
-	if (error == 0 && fstatvfs(to, &system) == 0 && (off_t)(system.f_bavail * system.f_frsize) < 2 * bytes)
+	if (error == 0 && fstatvfs(to, &system) == 0 && (off_t)(system.f_bavail * system.f_frsize) < 2 * source->end)
 		error = ENOSPC;
-	for (off_t offset = 0; error == 0 && offset < bytes;) {
-		ssize_t sent = sendfile(to, source, &offset, (size_t)(bytes - offset));
-
-		error = sent > 0 ? 0 : sent == 0 ? ENODATA : errno;
-	}
+	if (error == 0 && (sent = reader_copy(source, to)) != source->end)
+		error = sent < 0 ? errno : ENODATA;
 	if (error == 0 && fsync(to) != 0)
 		error = errno;
 	if (to >= 0)
@@ -122,29 +120,29 @@ static bool make_copy(int source, const char *place, off_t bytes)
 /* A rollback undoes the last record first. So the blocks that differ overwrite those of the copy. */
 int64_t large_file_save(const struct target *file, uint64_t serial, off_t bytes, int64_t max_changed_bytes)
 {
-	int source = target_open_current(file, 0, 0);
+	struct reader source = reader_open(file->path, O_NOFOLLOW, file->status.st_dev, bytes);
 	struct copy *copy;
 	char *place;
 	off_t usable = -1;
 	int64_t logged;
 
-	if (source < 0)
+	if (source.fd < 0)
 		return -1;
 	copy = take_copy(&file->status);
 	place = require(strdup(undo_log_new_place()));
 	if (copy->place != NULL && link(copy->place, place) == 0 &&
-	    (usable = log_differences(copy, source, file, serial, bytes, max_changed_bytes)) < 0)
+	    (usable = log_differences(copy, &source, file, serial, max_changed_bytes)) < 0)
 		unlink(place);
 	logged = (int64_t)copy->changed_count * UNDO_BLOCK_BYTES;
 	if (usable < 0) {
 		forget_blocks(copy);
-		usable = make_copy(source, place, bytes) ? bytes : -1;
+		usable = make_copy(&source, place) ? bytes : -1;
 	}
 	if (usable >= 0)
 		clone_record(file, serial, place, 0, usable);
 	free(copy->place);
 	copy->place = place;
-	target_close_current(file, source, 0, 0);
+	reader_close(&source);
 	return usable < 0 ? -1 : logged;
 }
 

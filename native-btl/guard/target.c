@@ -173,30 +173,6 @@ bool target_exists_on_server(const char *path)
 	return ask_server(DIRECTORY_OF(path), &status) && ask_server(path, &status);
 }
 
-/* A client that writes a file itself can miss the writes of other clients, and then keeps its cached pages. */
-static void drop_pages(const struct target *target, int fd, off_t from, off_t bytes)
-{
-	if (caches_are_enabled() && file_system_may_be_stale(target->status.st_dev))
-		posix_fadvise(fd, from, bytes, POSIX_FADV_DONTNEED);
-}
-
-int target_open_current(const struct target *target, off_t from, off_t bytes)
-{
-	int fd = open(target->path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-
-	if (fd >= 0)
-		drop_pages(target, fd, from, bytes);
-	return fd;
-}
-
-void target_close_current(const struct target *target, int fd, off_t from, off_t bytes)
-{
-	if (fd >= 0) {
-		drop_pages(target, fd, from, bytes);
-		close(fd);
-	}
-}
-
 bool target_has_name(const struct target *target)
 {
 	const char *name = strrchr(target->path, '/') + 1;

@@ -49,12 +49,6 @@ bool target_is_local(const struct target *target);
 /* Makes NFS check the cached names in the directory of a path again, if that directory has changed. */
 void target_refresh_directory(const char *path);
 
-/* Opens a present file in order to read a range as its server has it. With 0 bytes, the range has no end. */
-int target_open_current(const struct target *target, off_t from, off_t bytes);
-
-/* Follows target_open_current. Leaves no pages in the cache that the job would read after another node has changed them. */
-void target_close_current(const struct target *target, int fd, off_t from, off_t bytes);
-
 /* Replaces the status of a present file by that of its server. */
 void target_refresh(struct target *target);
 

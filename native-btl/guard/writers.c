@@ -11,6 +11,7 @@
 #include "file_systems.h"
 #include "further_calls.h"
 #include "holders.h"
+#include "reader.h"
 #include "running_calls.h"
 #include "support.h"
 #include "undo_log.h"
@@ -50,20 +51,18 @@ static void log_file(struct file *file, const char *path, unsigned event, bool i
 
 static void read_database_header(struct file *file, const char *path)
 {
-	int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	struct {
 		char mark[16], settings[8];
 		uint32_t commits;
 	} header;
+	struct reader reader = reader_open(path, 0, file->device, sizeof(header));
 
-	if (fd < 0)
+	if (reader.fd < 0)
 		return;
-	posix_fadvise(fd, 0, 0, POSIX_FADV_RANDOM);
-	file->is_database = read(fd, &header, sizeof(header)) == sizeof(header) && memcmp(header.mark, "SQLite format 3", 16) == 0;
+	posix_fadvise(reader.fd, 0, 0, POSIX_FADV_RANDOM);
+	file->is_database = reader_read(&reader, &header, sizeof(header), 0) == sizeof(header) && memcmp(header.mark, "SQLite format 3", 16) == 0;
 	file->commits = file->is_database ? be32toh(header.commits) : 0;
-	if (caches_are_enabled() && file_system_may_be_stale(file->device))
-		posix_fadvise(fd, 0, getpagesize(), POSIX_FADV_DONTNEED); /* see target_close_current */
-	close(fd);
+	reader_close(&reader);
 }
 
 static bool is_database(struct file *file, const char *path)

@@ -43,6 +43,7 @@ import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.agent.UncachedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.deputy.HomeProcess;
 import org.fulcrum.runtime.linux.proc.Scheduling;
@@ -305,6 +306,10 @@ public final class FrozenJob {
         int fd = agent.tryReopen(file.fd(), O_RDONLY);
         if (fd < 0 && Kernel.call(Nr.PREAD64, file.fd(), 0, 0, 0) == 0) {
             FileContent.writeWithHoles(writer, name, file.fd());
+        } else if (fd >= 0 && found.files().get(file.index()).isShared()) {
+            try (UncachedFile shared = UncachedFile.direct(RUNTIME, fd)) {
+                FileContent.writeWithHoles(writer, name, shared.fd());
+            }
         } else {
             FileContent.writeAndClose(writer, name, fd < 0 ? agent.reopen(file.fd(), O_RDONLY, file.path()) : fd);
         }

@@ -13,6 +13,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.OpenFlags.O_TMPFILE;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.StatLayout.S_IALLUGO;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.agent.UncachedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.BodyFiles;
 import org.fulcrum.runtime.linux.sys.Descriptors;
@@ -243,12 +245,22 @@ public final class NewFiles implements AutoCloseable {
             int local = opened.add(agent.tryOpen(path, O_NONBLOCK));
             if (local < 0
                     || !(file.isShared() && FileStatus.of(local).is(file.inode(), file.bornNanos()))
-                            && !FileCalls.haveSameBytes(local, opened.add(agent.reopen(copy, O_RDONLY, "a copy")))) {
+                            && !haveSameBytes(file, local, opened.add(agent.reopen(copy, O_RDONLY, "a copy")))) {
                 replaced.add(files.size());
                 return copy;
             }
             opened.add(copy);
             return agent.reopen(local, O_PATH, path);
+        }
+    }
+
+    /** Programs and libraries are read through the cache, because the job is about to map them. */
+    private boolean haveSameBytes(JobFile.Preserved file, int local, int copy) {
+        if (!file.isShared()) {
+            return FileCalls.haveSameBytes(local, copy);
+        }
+        try (UncachedFile shared = UncachedFile.direct(RUNTIME, agent.reopen(local, O_NONBLOCK, file.path()))) {
+            return FileCalls.haveSameBytes(shared.fd(), copy);
         }
     }
 

@@ -37,6 +37,8 @@ public final class StaleCaches {
                 } else {
                     directories.add(FileCalls.parent(path));
                 }
+            } else if (file instanceof JobFile.Preserved preserved && preserved.isShared()) {
+                boolean unusedIsDirectory = refresh(agent, preserved.path(), 0);
             }
         }
         directories.removeIf(directory -> !FileCalls.mayBeStale(agent, directory));

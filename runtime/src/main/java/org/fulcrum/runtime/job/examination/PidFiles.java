@@ -21,6 +21,7 @@ import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.agent.UncachedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 
 /**
@@ -117,7 +118,7 @@ public final class PidFiles {
     }
 
     private String read(String path) {
-        return SystemCalls.text(FileCalls.readStart(agent, path, O_NOATIME, MAX_BYTES), 0);
+        return SystemCalls.text(UncachedFile.readStart(agent, path, O_NOATIME, MAX_BYTES), 0);
     }
 
     /** A number among other text counts only with a typical name of the file, or beside the name of this node. */

@@ -3,8 +3,8 @@ package org.fulcrum.runtime.job.examination;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
-import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.agent.UncachedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 
 /** Recognizes the databases of SQLite, which notices if an open database is replaced by a copy. */
@@ -36,7 +36,7 @@ public final class SqliteFiles {
     }
 
     private static Optional<ByteBuffer> headerOf(UserAgent agent, String path) {
-        ByteBuffer start = FileCalls.readStart(agent, path, 0, HEADER_BYTES);
+        ByteBuffer start = UncachedFile.readStart(agent, path, 0, HEADER_BYTES);
         return SystemCalls.text(start, 0).equals(MARK)
                 ? Optional.of(start.order(ByteOrder.BIG_ENDIAN))
                 : Optional.empty();

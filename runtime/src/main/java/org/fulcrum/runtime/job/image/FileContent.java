@@ -43,7 +43,7 @@ public final class FileContent implements Content {
         }
     }
 
-    /** Writes a file through the job's own descriptor. A search for holes would change its offset. */
+    /** Writes a file, and leaves its descriptor as it is. A search for holes would change the offset. */
     public static void writeWithHoles(ImageWriter writer, String name, int fd) throws IOException {
         writer.writeContent(name, new FileContent(fd, false, Optional.empty()));
     }

@@ -1,8 +1,6 @@
 package org.fulcrum.runtime.job.protection;
 
 import static org.fulcrum.runtime.abi.FileControl.SEEK_END;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
@@ -18,6 +16,7 @@ import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.examination.SqliteFiles;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UncachedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,11 @@ final class ContentRollback {
     /** The file whose content the latest records have changed. */
     private @Nullable Content content;
 
-    private record Content(String path, long inode, long serial, int fd) {}
+    private record Content(String path, long inode, long serial, UncachedFile opened) {
+        int fd() {
+            return opened.fd();
+        }
+    }
 
     ContentRollback(FileHistories histories, OtherWriters others, RemovedFiles removed) {
         this.histories = histories;
@@ -57,17 +60,17 @@ final class ContentRollback {
         }
         if (record.kind() == UndoRecord.Kind.STATUS) {
             keepBytes(log, record, file, Long.MAX_VALUE);
-            agent.require("restoring " + file.path, Nr.FTRUNCATE, file.fd, record.number());
+            agent.require("restoring " + file.path, Nr.FTRUNCATE, file.fd(), record.number());
             finishFile();
             files.setStatus(file.path, record.mode(), record.modifiedNanos());
-        } else if (!hasBytes(file.fd, record)) {
+        } else if (!hasBytes(file.fd(), record)) {
             byte[] old = record.data();
             keepBytes(log, record, file, record.number() + old.length);
             for (int done = 0; done < old.length; ) {
                 done += agent.require(
                         "restoring " + file.path,
                         Nr.PWRITE64,
-                        file.fd,
+                        file.fd(),
                         Arrays.copyOfRange(old, done, old.length),
                         old.length - done,
                         record.number() + done);
@@ -78,7 +81,7 @@ final class ContentRollback {
     /** Returns empty if the file stays as it is. */
     private Optional<Content> open(UndoRecord record) throws IOException {
         String path = record.path();
-        if (content != null && content.equals(new Content(path, record.inode(), record.serial(), content.fd))) {
+        if (content != null && content.equals(new Content(path, record.inode(), record.serial(), content.opened))) {
             return Optional.of(content);
         }
         finishFile();
@@ -115,10 +118,9 @@ final class ContentRollback {
         if (record.kind() == UndoRecord.Kind.STATUS) {
             return file.size() == record.number() && file.modifiedNanos() == record.modifiedNanos();
         }
-        long fd = agent.call(Nr.OPEN, record.path(), O_NOFOLLOW | O_NONBLOCK);
-        boolean isSame = hasBytes((int) fd, record);
-        agent.call(Nr.CLOSE, fd);
-        return isSame;
+        try (UncachedFile opened = UncachedFile.open(agent, record.path(), 0)) {
+            return hasBytes(opened.fd(), record);
+        }
     }
 
     private boolean hasBytes(int fd, UndoRecord record) {
@@ -166,12 +168,13 @@ final class ContentRollback {
     }
 
     private void keepBytes(long log, UndoRecord record, Content file, long limit) throws IOException {
-        long end = Math.min(limit, agent.call(Nr.LSEEK, file.fd, 0, SEEK_END));
+        long end = Math.min(limit, agent.call(Nr.LSEEK, file.fd(), 0, SEEK_END));
         if (record.number() < end) {
             others.noteLoss(
                     file.path,
                     histories.of(record).map(FileHistory::isShareable).orElse(true));
-            removed.keepBytes(file.path, file.fd, log + "." + Long.toUnsignedString(file.inode), record.number(), end);
+            removed.keepBytes(
+                    file.path, file.fd(), log + "." + Long.toUnsignedString(file.inode), record.number(), end);
         }
     }
 
@@ -188,7 +191,7 @@ final class ContentRollback {
         Content last = content;
         content = null;
         if (last != null) {
-            files.syncAndClose(last.fd, last.path);
+            files.syncAndClose(last.opened, last.path);
         }
     }
 }

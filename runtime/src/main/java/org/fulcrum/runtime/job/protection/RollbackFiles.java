@@ -5,7 +5,7 @@ import static org.fulcrum.runtime.abi.FileControl.F_UNLCK;
 import static org.fulcrum.runtime.abi.FileControl.F_WRLCK;
 import static org.fulcrum.runtime.abi.FileControl.LOCK_EX;
 import static org.fulcrum.runtime.abi.FileControl.LOCK_NB;
-import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_DONTNEED;
+import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_SEQUENTIAL;
 import static org.fulcrum.runtime.abi.FileControl.SEEK_SET;
 import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
@@ -28,6 +28,7 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.UncachedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
@@ -41,37 +42,28 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
         return FileStatus.lookUp(agent, path);
     }
 
-    /** Returns a descriptor of the agent. The owner gets the missing permissions. */
-    int open(String path, int flags) {
+    /** Opens a file in the agent. The owner gets the missing permissions. */
+    UncachedFile open(String path, int flags) {
         long fd = agent.call(Nr.OPEN, path, flags | O_NOFOLLOW | O_NONBLOCK, 0600);
         if (fd == -Errno.EACCES) {
             status(path).ifPresent(file -> agent.call(Nr.CHMOD, path, file.mode() & S_IALLUGO | 0600));
             fd = agent.call(Nr.OPEN, path, flags | O_NOFOLLOW | O_NONBLOCK, 0600);
         }
-        dropPages((int) Kernel.check(fd, "opening " + path), path);
-        return (int) fd;
-    }
-
-    /** Another node of the job may have changed the cached pages, or may change them later. */
-    private void dropPages(int fd, String path) {
-        if (FileCalls.mayBeStale(agent, path)) {
-            agent.call(Nr.FADVISE64, fd, 0, 0, POSIX_FADV_DONTNEED);
-        }
+        return UncachedFile.buffered(agent, (int) Kernel.check(fd, "opening " + path));
     }
 
     /** Suspends the deadline. */
-    void syncAndClose(int fd, String path) {
+    void syncAndClose(UncachedFile file, String path) {
         deadline.suspend();
-        long result = agent.call(Nr.FSYNC, fd);
-        dropPages(fd, path);
-        agent.call(Nr.CLOSE, fd);
-        Kernel.check(result, "writing " + path);
+        try (file) {
+            agent.require("writing " + path, Nr.FSYNC, file.fd());
+        }
     }
 
     /** Copies a range of an open file to the same offsets of another file, which is created if necessary. */
     void copyRange(int from, String to, long start, long end) throws IOException {
-        int fd = open(to, O_WRONLY | O_CREAT);
-        try {
+        try (UncachedFile target = open(to, O_WRONLY | O_CREAT)) {
+            int fd = target.fd();
             agent.call(Nr.LSEEK, fd, start, SEEK_SET);
             long sent = 1;
             for (long offset = start; offset < end && sent > 0; offset += sent) {
@@ -82,8 +74,6 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
                 agent.require("writing " + to, Nr.FDATASYNC, fd);
                 deadline.renew();
             }
-        } finally {
-            agent.call(Nr.CLOSE, fd);
         }
     }
 
@@ -94,11 +84,10 @@ record RollbackFiles(UserAgent agent, RollbackDeadline deadline) {
         if (source.type() == S_IFLNK) {
             agent.require("creating " + to, Nr.SYMLINK, FileCalls.link(agent, from), to);
         } else if (source.type() == S_IFREG) {
-            int fd = open(from, O_RDONLY);
-            try {
-                copyRange(fd, to, 0, source.size());
-            } finally {
-                agent.call(Nr.CLOSE, fd);
+            try (UncachedFile file = open(from, O_RDONLY)) {
+                // The copy waits for all pages, so none is still being read ahead at its end.
+                agent.call(Nr.FADVISE64, file.fd(), 0, 0, POSIX_FADV_SEQUENTIAL);
+                copyRange(file.fd(), to, 0, source.size());
             }
             agent.call(Nr.CHOWN, to, -1, source.gid());
             setStatus(to, source.mode(), source.modifiedNanos());

@@ -102,7 +102,7 @@ public record FileVersions(
             FileStatus file = FileStatus.lookUp(agent, use.path).orElse(null);
             if (file != null && file.type() == S_IFREG) {
                 boolean isDatabase =
-                        !use.hasCopy && SqliteFiles.hasJournal(agent, use.path) && hasCommonInodes(agent, use.path);
+                        !use.hasCopy && hasCommonInodes(agent, use.path) && SqliteFiles.hasJournal(agent, use.path);
                 files.add(new Version(
                         use.path,
                         file.size(),

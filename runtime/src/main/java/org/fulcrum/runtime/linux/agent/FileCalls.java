@@ -3,14 +3,9 @@ package org.fulcrum.runtime.linux.agent;
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
 import static org.fulcrum.runtime.abi.FileControl.F_GETPIPE_SZ;
 import static org.fulcrum.runtime.abi.FileControl.F_SETPIPE_SZ;
-import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_DONTNEED;
-import static org.fulcrum.runtime.abi.FileControl.POSIX_FADV_RANDOM;
 import static org.fulcrum.runtime.abi.FileControl.SPLICE_F_NONBLOCK;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.PATH_MAX;
-import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 import static org.fulcrum.runtime.abi.PollEvents.POLLIN;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
@@ -47,6 +42,7 @@ public final class FileCalls {
     private static final long BEEGFS_MAGIC = 0x1983_0326;
     private static final long LUSTRE_MAGIC = 0x0bd0_0bd0;
     private static final int COMPARED_BYTES = 128 << 10;
+    private static final Set<Long> STALE_MAGICS = Set.of(NFS_MAGIC, FUSE_MAGIC, BEEGFS_MAGIC);
 
     /** NFS, Lustre, GPFS, BeeGFS, Ceph, PanFS and SMB. */
     private static final Set<Long> NETWORK_MAGICS =
@@ -106,28 +102,13 @@ public final class FileCalls {
      */
     public static boolean mayBeStale(SystemCalls calls, String path) {
         ByteBuffer system = struct(STATFS_BYTES);
-        return calls.call(Nr.STATFS, path, system) == 0
-                && Set.of(NFS_MAGIC, FUSE_MAGIC, BEEGFS_MAGIC).contains(system.getLong(0));
+        return calls.call(Nr.STATFS, path, system) == 0 && STALE_MAGICS.contains(system.getLong(0));
     }
 
-    /**
-     * Returns the first bytes of a file, at most one page, filled up with zeros. Leaves no page in the cache that the
-     * job would read after another node has changed it.
-     *
-     * @param flags further flags of open(2)
-     */
-    public static ByteBuffer readStart(SystemCalls calls, String path, int flags, int bytes) {
-        ByteBuffer start = struct(bytes);
-        long fd = calls.call(Nr.OPEN, path, flags | O_NOFOLLOW | O_NONBLOCK);
-        if (fd >= 0) {
-            calls.call(Nr.FADVISE64, fd, 0, 0, POSIX_FADV_RANDOM); // no read-ahead
-            calls.call(Nr.READ, fd, start, bytes);
-            if (mayBeStale(calls, path)) {
-                calls.call(Nr.FADVISE64, fd, 0, PAGE_BYTES, POSIX_FADV_DONTNEED);
-            }
-            calls.call(Nr.CLOSE, fd);
-        }
-        return start;
+    /** Like {@link #mayBeStale(SystemCalls, String)}, for a descriptor. */
+    static boolean mayBeStale(SystemCalls calls, int fd) {
+        ByteBuffer system = struct(STATFS_BYTES);
+        return calls.call(Nr.FSTATFS, fd, system) == 0 && STALE_MAGICS.contains(system.getLong(0));
     }
 
     /**

@@ -1,9 +1,6 @@
 package org.fulcrum.runtime.slurm.allocation;
 
 import static org.fulcrum.runtime.abi.FileControl.SEEK_END;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
@@ -18,6 +15,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.UncachedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.slurm.BatchProxy;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -98,11 +96,12 @@ public final class SlurmOutput {
     }
 
     private static String tail(UserAgent agent, String path, long end) {
-        long fd = agent.call(Nr.OPEN, path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
-        ByteBuffer bytes = struct(TAIL_BYTES);
-        long size = Math.clamp(agent.call(Nr.LSEEK, fd, 0, SEEK_END), 0, Math.max(0, end));
-        long got = agent.call(Nr.PREAD64, fd, bytes, Math.min(size, TAIL_BYTES), Math.max(0, size - TAIL_BYTES));
-        agent.call(Nr.CLOSE, fd);
-        return new String(head(bytes, (int) Math.max(0, got)), StandardCharsets.ISO_8859_1);
+        try (UncachedFile file = UncachedFile.open(agent, path, 0)) {
+            int fd = file.fd();
+            ByteBuffer bytes = struct(TAIL_BYTES);
+            long size = Math.clamp(agent.call(Nr.LSEEK, fd, 0, SEEK_END), 0, Math.max(0, end));
+            long got = agent.call(Nr.PREAD64, fd, bytes, Math.min(size, TAIL_BYTES), Math.max(0, size - TAIL_BYTES));
+            return new String(head(bytes, (int) Math.max(0, got)), StandardCharsets.ISO_8859_1);
+        }
     }
 }
