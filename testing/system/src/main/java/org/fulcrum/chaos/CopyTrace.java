@@ -1,7 +1,9 @@
 package org.fulcrum.chaos;
 
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 
@@ -28,6 +30,23 @@ record CopyTrace(List<String> lines) {
     /** Returns the number of copies that have reported. */
     int copyCount() {
         return (int) lines.stream().map(CopyTrace::copyOf).distinct().count();
+    }
+
+    /** Returns the number of reports of the copy that has reported last. */
+    long lastCopyReportCount() {
+        return lines.reversed().stream()
+                .takeWhile(line -> copyOf(line).equals(copyOf(lines.getLast())))
+                .count();
+    }
+
+    /**
+     * Returns the number of checkpoints from which the job has restarted. Copies of one checkpoint begin with the same
+     * number.
+     */
+    int usedCheckpointCount() {
+        Map<String, String> firstNumbers = new LinkedHashMap<>();
+        lines.forEach(line -> firstNumbers.putIfAbsent(copyOf(line), line.substring(line.lastIndexOf(' '))));
+        return (int) firstNumbers.values().stream().skip(1).distinct().count();
     }
 
     /** Returns a report of a copy that has run after the start of a later copy. */

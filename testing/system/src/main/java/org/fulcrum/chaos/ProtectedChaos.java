@@ -38,6 +38,12 @@ final class ProtectedChaos {
 
     private static final int MAX_PAUSE_MILLIS = 2_000;
 
+    /**
+     * A victim has run for a random time up to this limit. If each restart were hit at once, no job would get a new
+     * checkpoint.
+     */
+    private static final int MAX_RUN_MILLIS = 18_000;
+
     private final Lab lab;
     private final ChaosOptions options;
     private final Random random;
@@ -122,9 +128,11 @@ final class ProtectedChaos {
         long deadline = System.nanoTime() + ChaosLab.NODE_TIMEOUT.toNanos();
         // The number of polls differs between runs, so they have random numbers of their own.
         Random polls = new Random(random.nextLong());
+        int minRunMillis = polls.nextInt(MAX_RUN_MILLIS);
         while (System.nanoTime() - deadline < 0) {
             Thread.sleep(polls.nextInt(MAX_PAUSE_MILLIS));
             List<String> homes = jobs.stream()
+                    .filter(job -> job.runMillis() >= minRunMillis)
                     .flatMap(job -> job.nodes().stream())
                     .filter(node -> !disturbed.contains(node))
                     .toList();

@@ -18,6 +18,9 @@ final class ProtectedChaosJob {
 
     private static final int STATUS = 7;
 
+    /** The interval of the reports in {@code files.py}. */
+    private static final long REPORT_MILLIS = 300;
+
     /** A job that has not reported for this time is dead or frozen. */
     private static final long SILENCE_MILLIS = 1_500;
 
@@ -104,6 +107,11 @@ final class ProtectedChaosJob {
         }
     }
 
+    /** Returns for how long the job has run since its latest start or restart, without its pauses. */
+    long runMillis() {
+        return trace(0).lastCopyReportCount() * REPORT_MILLIS;
+    }
+
     /** Returns the nodes on which the job runs now; none unless all its parts run. */
     List<String> nodes() {
         List<String> nodes = IntStream.range(0, partCount)
@@ -134,7 +142,7 @@ final class ProtectedChaosJob {
 
     /** Lets the job end, and compares its status, its output and its files with those of an undisturbed run. */
     void finish(String node, Tally tally) throws IOException {
-        tally.countRestarts(trace(0).copyCount() - 1);
+        tally.countRestarts(trace(0).copyCount() - 1, trace(0).usedCheckpointCount());
         if (wasLostUnprotected(node)) {
             System.err.println("chaos: job " + id + " has died while it was reported as unprotected");
             overlap()

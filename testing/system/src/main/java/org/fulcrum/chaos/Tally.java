@@ -23,6 +23,7 @@ final class Tally {
     private int cancellations;
     private int hibernations;
     private int restarts;
+    private int usedCheckpoints;
 
     /** Counters of one program. */
     private static final class Row {
@@ -44,9 +45,10 @@ final class Tally {
         hibernations++;
     }
 
-    /** Counts the restarts of a protected job. */
-    synchronized void countRestarts(int count) {
+    /** Counts the restarts of a protected job, and the different checkpoints that they have used. */
+    synchronized void countRestarts(int count, int checkpoints) {
         restarts += count;
+        usedCheckpoints += checkpoints;
     }
 
     /** Returns the number of restarts. */
@@ -156,7 +158,11 @@ final class Tally {
             out.append(hibernations).append(" of the moves were a hibernation and a resume.\n");
         }
         if (restarts > 0) {
-            out.append("The jobs have restarted ").append(restarts).append(" times.\n");
+            out.append("The jobs have restarted ")
+                    .append(restarts)
+                    .append(" times, from ")
+                    .append(usedCheckpoints)
+                    .append(" different checkpoints.\n");
         }
         if (!faults.isEmpty()) {
             out.append("Faults: ").append(faults).append(".\n");
@@ -176,6 +182,7 @@ final class Tally {
         all.put("cancelledMoves", cancellations);
         all.put("hibernations", hibernations);
         all.put("restarts", restarts);
+        all.put("usedCheckpoints", usedCheckpoints);
         all.put("faults", faults);
         all.put("programs", rows);
         all.put("failedMoves", failedMoves);
