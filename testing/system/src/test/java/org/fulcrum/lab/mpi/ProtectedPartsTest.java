@@ -9,13 +9,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.LammpsDumps;
 import org.fulcrum.lab.Mpi;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
@@ -244,26 +244,17 @@ class ProtectedPartsTest {
         }
     }
 
-    /** The same command runs twice, first without a disturbance. */
     @SecondTier
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2"})
     void lammpsWritesTheDumpsOfAnUndisturbedRun(String node) throws IOException {
-        String script = """
-                set -e
-                sed '/^run/i dump 1 all atom 100 dump.*\\ndump 2 all atom 100 all.dump' %s/melt.lammps >in
-                melt() { mkdir $1; cd $1; mpirun --map-by node -n 2 lmp -in ../in -var cells 8 -var steps 3000 -screen none; cd ..; }
-                melt undisturbed; melt disturbed; diff -r -x log.lammps undisturbed disturbed
-                ls disturbed | wc -l; grep -c '^ *3000 ' disturbed/log.lammps
-                """.formatted(Files.setPosixFilePermissions(
-                Mpi.OPEN_MPI_4.installIn(lab), PosixFilePermissions.fromString("rwxr-xr-x")));
-        try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, script)) {
-            job.awaitFile("disturbed/dump.100");
+        try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, LammpsDumps.script(lab))) {
+            job.awaitFile(LammpsDumps.EARLY_DUMP);
             job.checkpoint();
-            job.awaitFile("disturbed/dump.1500");
+            job.awaitFile(LammpsDumps.LATER_DUMP);
             cutPower(node);
             awaitRestart(job);
-            assertEquals("33\n1", job.finish());
+            assertEquals(LammpsDumps.OUTPUT, job.finish());
         }
     }
 

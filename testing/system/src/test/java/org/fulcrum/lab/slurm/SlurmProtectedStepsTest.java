@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import org.fulcrum.lab.LammpsDumps;
 import org.fulcrum.lab.Mpi;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.MostlyWaits;
@@ -115,27 +116,47 @@ class SlurmProtectedStepsTest extends SlurmSite {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"n1", "n2"})
-    void mpiJobContinuesAfterTheFailureOfANode(String failed) throws IOException {
+    @CsvSource({"OPEN_MPI_4, n1", "OPEN_MPI_4, n2", "MPICH, n1", "MPICH, n2"})
+    void mpiJobContinuesAfterTheFailureOfANode(Mpi mpi, String failed) throws IOException {
         Files.writeString(lab.stateDirectory().resolve("ranks.c"), RANKS);
-        run("cd " + lab.stateDirectory() + "; " + Mpi.OPEN_MPI_4.command("mpicc") + " -o ranks ranks.c");
-        try (BatchJob job = start(2, "-t 20", "touch ready; " + Mpi.OPEN_MPI_4.command("mpirun") + " ../ranks")) {
+        run("cd " + lab.stateDirectory() + "; " + mpi.command("mpicc") + " -o ranks ranks.c");
+        try (BatchJob job = start(2, "-t 20", "touch ready; " + mpi.command("mpirun") + " ../ranks")) {
             assertSurvivesFailure(failed, job, 2);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void lammpsWritesTheDumpsOfAnUndisturbedRun(String failed) throws IOException {
+        String script = "export OMPI_MCA_mpi_yield_when_idle=1; touch ready\n" + LammpsDumps.script(lab) + PAUSE;
+        try (BatchJob job = new BatchJob(lab, PROTECT + " -w n1,n2 -N2 -n2 -t 20", script)) {
+            job.await(LammpsDumps.EARLY_DUMP);
+            checkpoint(job);
+            job.await(LammpsDumps.LATER_DUMP);
+            try (Closeable _ = failNode(failed)) {
+                awaitProtected(job, 1);
+                job.resume();
+                job.awaitFields("COMPLETED", "State");
+                assertEquals(List.of(job.id(), LammpsDumps.OUTPUT), List.of(job.text("starts"), job.text("out")));
+            }
+        }
+    }
+
+    /** Cuts the power of a node, and reports the failure to Slurm. Closing the result boots the node. */
+    private Closeable failNode(String node) {
+        lab.off(node);
+        run("scontrol update NodeName=" + node + " State=DOWN Reason=test");
+        return () -> lab.on(node);
     }
 
     /** The job must keep its priority, and so its place in the queue. */
     private void assertSurvivesFailure(String failed, BatchJob job, int nodes) throws IOException {
         String priority = job.field("PriorityLong");
-        lab.off(failed);
-        try {
-            run("scontrol update NodeName=" + failed + " State=DOWN Reason=test");
+        try (Closeable _ = failNode(failed)) {
             awaitProtected(job, 1);
             assertEquals(priority, job.field("PriorityLong"));
             assertRanOnce(job, nodes);
             assertContains("from its last checkpoint", job.text("err"));
-        } finally {
-            lab.on(failed);
         }
     }
 
