@@ -21,12 +21,14 @@ static struct report {
 
 static int reporting_end;
 
-bool further_parts_hold(ino_t inode)
+struct part_set further_parts_holding(ino_t inode)
 {
+	struct part_set holding = {NO_PART, 0};
+
 	for (const struct report *report = reports; report < reports + reporting_end; report++)
 		if (report->count > 0 && bsearch(&(uint64_t){inode}, report->inodes, report->count, sizeof(uint64_t), compare_uint64) != NULL)
-			return true;
-	return false;
+			part_set_add(&holding, (int)(report - reports));
+	return holding;
 }
 
 static void take_report(int position, const struct request *request, void **data)

@@ -102,12 +102,24 @@ static void set_path(char **place, const char *path)
 	*place = copy;
 }
 
+/* If a checkpoint fails, a further part can continue without having announced its open files to the new log. */
+static void add_reported_writers(struct watch *watch)
+{
+	watch->writers = further_parts_holding(watch->file->inode);
+	if (watch->writers.count != NO_PART) {
+		watch->elsewhere_until_millis = INT64_MAX;
+		watch->file->facts |= FILE_OPEN;
+	}
+}
+
 static struct watch *watch_of(struct file *file, const char *path)
 {
 	if (file->watch == NULL) {
 		file->watch = require(calloc(1, sizeof(*file->watch)));
 		*file->watch = (struct watch){.next = watches, .file = file};
 		watches = file->watch;
+		if (S_ISREG(file->mode) && !file->is_logged)
+			add_reported_writers(file->watch);
 	}
 	set_path(&file->watch->path, path);
 	return file->watch;
@@ -122,10 +134,11 @@ static void add_writer(struct watch *watch, int position)
 
 static void note_call(struct file *file, const struct target *target, unsigned use)
 {
+	bool has_changed = (file->facts & FILE_OPEN) == 0 && observe(file, target);
 	struct watch *watch = watch_of(file, target->path);
 
 	running_calls_count(&watch->calls);
-	if ((file->facts & FILE_OPEN) == 0 && observe(file, target))
+	if (has_changed && (file->facts & FILE_OPEN) == 0)
 		log_other_writer(file);
 	if (target_has_name(target))
 		file->facts &= ~(unsigned)(FILE_REMOVING | FILE_GONE);
@@ -320,7 +333,8 @@ static void add_mapping(const struct mapping *mapping)
 static void scan_further_parts(void)
 {
 	for (struct watch *watch = watches; watch != NULL; watch = watch->next)
-		if (watch->file != NULL && part_set_has_further_part(watch->writers) && (watch->calls > 0 || further_parts_hold(watch->file->inode)))
+		if (watch->file != NULL && part_set_has_further_part(watch->writers) &&
+		    (watch->calls > 0 || further_parts_holding(watch->file->inode).count != NO_PART))
 			watch->elsewhere_until_millis = INT64_MAX;
 		else if (watch->file != NULL && watch->elsewhere_until_millis == INT64_MAX)
 			watch->elsewhere_until_millis = file_system_has_timed_caches(watch->file->device) ? now_millis() + CACHE_MILLIS : 0;

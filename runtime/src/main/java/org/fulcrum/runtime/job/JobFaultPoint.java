@@ -22,6 +22,8 @@ public enum JobFaultPoint {
     JOB_TAKEN,
     /** New home: the lease says that the job has resumed; this node has not recorded that yet. */
     JOB_RESUMED,
+    /** Home of a protected job: the new undo log has begun; no further part has reported its open files yet. */
+    JOB_LOG_BEGUN,
     /**
      * Home of a protected job: the image of a checkpoint is written, and the job runs again; the previous checkpoint
      * still counts.

@@ -156,6 +156,7 @@ public final class CheckpointDestination extends ImageDestination {
         meetInPause();
         requireWhole(position != 0 || guard.beginLog(number));
         meetInPause();
+        context.reached(JobFaultPoint.JOB_LOG_BEGUN);
         if (position != 0) {
             boolean unusedWhole = guard.beginLog(number); // only the first guard knows the cause of a failure
         }

@@ -1,6 +1,7 @@
 package org.fulcrum.lab.mpi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,7 +18,9 @@ import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LammpsDumps;
 import org.fulcrum.lab.Mpi;
+import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets protected jobs with parts on n1 and n2 lose a node. n3 gives the orders. */
@@ -219,6 +223,45 @@ class ProtectedPartsTest {
             job.order("kill", job.id()).requireSuccess();
             job.awaitState("ended");
             assertTrue(job.text("open").endsWith("other"));
+        }
+    }
+
+    /**
+     * The second part writes without any call that waits. The first part holds one of its files, and reopens the other.
+     */
+    @SecondTier
+    @ParameterizedTest
+    @EnumSource(names = {"JOB_FROZEN", "JOB_LOG_BEGUN", "JOB_SENT", "JOB_CHECKPOINT_WRITTEN"})
+    void previousCheckpointCountsIfAFurtherPartFailsInTheNextOne(JobFaultPoint point) throws IOException {
+        String script = """
+                set -e
+                exec 3>>held
+                coproc SECOND { ssh n2 "cd $PWD; exec 3>>held 4>>reopened; echo; while read -r i; do echo second \\$i >&3; echo second \\$i >&4; echo; done"; }
+                read -r <&${SECOND[0]}; touch ready
+                until [ -e go1 ]; do sleep 0.05; done
+                for i in 1 2; do
+                  echo first $i >&3; echo first $i >>reopened; sleep 1
+                  echo $i >&${SECOND[1]}; read -r <&${SECOND[0]}; sleep 1
+                done
+                touch done1; until [ -e go ]; do sleep 0.05; done
+                """;
+        try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, script)) {
+            job.awaitFile("ready");
+            job.awaitProtected();
+            job.checkpoint();
+            NodeRuntime runtime = new NodeRuntime(lab, "n2");
+            runtime.setFaultPoint(point.name(), "kill");
+            assertNotEquals(
+                    0,
+                    Waits.untilNotBusy(PartsJob.TIMEOUT, () -> job.order("checkpoint", job.id()))
+                            .status());
+            runtime.restartAfterEnd(NODES);
+            step(job, 1);
+            kill("n2", "fulcrum-keeper");
+            awaitRestart(job);
+            assertEquals("", job.finish());
+            String lines = "first 1\nsecond 1\nfirst 2\nsecond 2";
+            assertEquals(List.of(lines, lines), List.of(job.text("held"), job.text("reopened")));
         }
     }
 
