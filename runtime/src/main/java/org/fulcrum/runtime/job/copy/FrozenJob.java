@@ -205,9 +205,7 @@ public final class FrozenJob {
     public void flush(boolean skipsLocalDisks) {
         sharedFiles().stream()
                 .filter(file -> file.has(UsedFile.Use.WRITTEN))
-                .filter(file -> !skipsLocalDisks
-                        || FileCalls.isOnNetwork(agent, file.path())
-                        || FileCalls.mayBeStale(agent, file.path()))
+                .filter(file -> !skipsLocalDisks || FileCalls.isOnServer(agent, file.path()))
                 .forEach(this::flush);
     }
 

@@ -20,17 +20,19 @@ public final class ProvenDirectories {
 
     /**
      * Returns the present answers, and the earlier proofs where the answer is "not shared". With {@code isProof}, the
-     * present answers are remembered.
+     * present answers are remembered. A complete proof is not repeated, because it may need a file that the job can
+     * see.
      */
     public Sharing extend(SystemCalls calls, Sharing present, boolean isProof) {
         return new Sharing() {
             @Override
             public Level ofDirectory(String path) {
-                Level level = present.ofDirectory(path);
                 Optional<FileStatus> status = FileStatus.of(calls, path);
+                Level earlier = status.map(found -> earlierLevel(calls, path, found.device()))
+                        .orElse(Level.NONE);
+                Level level = earlier == Level.LOCKS ? earlier : present.ofDirectory(path);
                 if (level == Level.NONE) {
-                    return status.map(found -> earlierLevel(calls, path, found.device()))
-                            .orElse(level);
+                    return earlier;
                 }
                 status.filter(_ -> isProof).ifPresent(found -> remember(path, found, level));
                 return level;
@@ -63,7 +65,7 @@ public final class ProvenDirectories {
         boolean asksParent = level == Sharing.Level.NONE
                 && status.isPresent()
                 && !path.equals("/")
-                && (FileCalls.isOnNetwork(calls, path) || FileCalls.mayBeStale(calls, path));
+                && FileCalls.isOnServer(calls, path);
         return asksParent ? earlierLevel(calls, FileCalls.parent(path), device) : level;
     }
 

@@ -9,18 +9,19 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.logging.Level;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
-import org.fulcrum.runtime.linux.agent.UserAgent;
+import org.fulcrum.runtime.linux.agent.SystemCalls;
 
 /**
  * Proves that another node sees the same file. This node locks a random byte far behind the file's end, and the other
@@ -32,9 +33,10 @@ public final class SharingProof implements Sharing {
     private static final String PROBE = ".fulcrum-";
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final UserAgent agent;
+    private final SystemCalls agent;
     private final Peer peer;
     private final Map<String, Level> directories = new HashMap<>();
+    private final Map<String, Level> probedWithFile = new HashMap<>();
     private Set<String> watched = Set.of();
 
     /** The other node. */
@@ -46,7 +48,7 @@ public final class SharingProof implements Sharing {
         boolean findsFile(String path);
     }
 
-    public SharingProof(UserAgent agent, Peer peer) {
+    public SharingProof(SystemCalls agent, Peer peer) {
         this.agent = agent;
         this.peer = peer;
     }
@@ -58,7 +60,7 @@ public final class SharingProof implements Sharing {
     }
 
     /** Answers the question of the other node. */
-    public static boolean findsLock(UserAgent agent, String path, long offset) {
+    public static boolean findsLock(SystemCalls agent, String path, long offset) {
         ByteBuffer lock = FileCalls.lock(F_WRLCK, offset, 1);
         long fd = agent.call(Nr.OPEN, path, O_NONBLOCK | O_NOCTTY);
         long result = agent.call(Nr.FCNTL, fd, F_OFD_GETLK, lock);
@@ -93,10 +95,43 @@ public final class SharingProof implements Sharing {
                     .orElse(Level.NONE);
         }
         return directories.computeIfAbsent(
-                path,
-                _ -> probe(path, 0) == Level.LOCKS
-                        ? Level.LOCKS
-                        : probe(path + "/" + PROBE + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL | O_RDWR));
+                path, _ -> probe(path, 0) == Level.LOCKS ? Level.LOCKS : proveWithFile(path));
+    }
+
+    /**
+     * The job runs meanwhile. It would list a new file in its own directories, and could not remove them. So such a
+     * directory gets the file only as a last resort, for example if the other node has mounted nothing above it.
+     */
+    private Level proveWithFile(String path) {
+        if (!peer.findsFile(path)) {
+            return Level.NONE;
+        }
+        Level outer = probeIn(FileCalls.isOnServer(agent, path) ? outermostWritable(path) : path);
+        return outer == Level.NONE ? probeIn(path) : outer;
+    }
+
+    /** Searches the parents on the same file system. Returns the directory itself if none is suitable. */
+    private String outermostWritable(String directory) {
+        Optional<Long> device = deviceOf(directory);
+        String outermost = directory;
+        for (String path = FileCalls.parent(directory);
+                path.length() > 1 && deviceOf(path).equals(device);
+                path = FileCalls.parent(path)) {
+            if (!watched.contains(path) && agent.call(Nr.ACCESS, path, W_OK) == 0) {
+                outermost = path;
+            }
+        }
+        return outermost;
+    }
+
+    private Optional<Long> deviceOf(String directory) {
+        return FileStatus.of(agent, directory + "/.").map(FileStatus::device);
+    }
+
+    private Level probeIn(String directory) {
+        return probedWithFile.computeIfAbsent(
+                directory,
+                _ -> probe(directory + "/" + PROBE + Long.toHexString(RANDOM.nextLong()), O_CREAT | O_EXCL | O_RDWR));
     }
 
     private Level probe(String path, int creation) {

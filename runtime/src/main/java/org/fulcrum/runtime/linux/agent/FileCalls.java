@@ -212,6 +212,11 @@ public final class FileCalls {
         return calls.call(Nr.STATFS, path, system) == 0 && NETWORK_MAGICS.contains(system.getLong(0));
     }
 
+    /** Returns whether a path is on a network file system, or on FUSE. */
+    public static boolean isOnServer(SystemCalls calls, String path) {
+        return isOnNetwork(calls, path) || mayBeStale(calls, path);
+    }
+
     /** Returns the last name of a path. */
     public static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1);

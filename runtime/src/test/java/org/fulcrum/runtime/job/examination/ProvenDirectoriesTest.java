@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job.examination;
 
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,14 @@ class ProvenDirectoriesTest {
         assertEquals(Sharing.Level.LOCKS, ask(Files.createFile(shared.resolve("out")), false, true));
         Files.move(shared, directory.resolve("old"));
         assertEquals(Sharing.Level.NONE, ask(Files.createDirectory(shared), false, true));
+    }
+
+    @Test
+    void completeProofIsNotRepeated() {
+        assertEquals(Sharing.Level.LOCKS, ask(directory, true, true));
+
+        Sharing witness = Sharing.by(path -> fail("the witness is asked about " + path));
+        assertEquals(Sharing.Level.LOCKS, proven.extend(RUNTIME, witness, true).ofDirectory(directory.toString()));
     }
 
     @Test

@@ -192,6 +192,21 @@ class PartsOnGlusterTest {
         }
     }
 
+    /** A further file would show in the job's listings, and would make its rmdir(2) fail. */
+    @Test
+    void checkpointAndMigrationCreateNoFileInTheDirectoriesOfAJob() throws IOException {
+        try (PartsJob job = start(5, "go", """
+                os.mkdir(path + ".d")
+                second("table = os.open(path + '.d/open', os.O_CREAT | os.O_WRONLY); os.utime(path + '.d', (7, 7))")
+                wait("go")
+                print(os.path.getmtime(path + ".d"))
+                """)) {
+            job.checkpoint();
+            job.move("n2", "n1");
+            assertEquals("7.0", job.finish());
+        }
+    }
+
     private void assertNoPageIsCached() {
         for (String node : List.of("n1", "n2")) {
             Lab.CommandResult pages = lab.exec(node, "fincore", "-rn", "-o", "PAGES", "/mnt/table" + tableCount);
