@@ -93,6 +93,8 @@ class SlurmProtectedStepsTest extends SlurmSite {
 
     private static void assertRanOnce(BatchJob job, int tasks) throws IOException {
         Files.writeString(job.file("go2"), "");
+        // MPICH 4.0 can hang if one rank calls MPI_Finalize while the other is still in MPI_Allreduce.
+        awaitLines(job, tasks, "1\n2\n3");
         Files.writeString(job.file("go3"), "");
         job.awaitFields("COMPLETED", "State");
         assertEquals(List.of(job.id(), ""), List.of(job.text("starts"), job.text("traps")));
