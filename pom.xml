@@ -326,43 +326,7 @@
                         <fork>${javac.fork}</fork>
                         <showWarnings>true</showWarnings>
                         <parameters>true</parameters>
-                        <compilerArgs>
-                            <!-- These warnings are switched off:
-                                 processing: no annotation processor handles the annotations of JUnit and picocli.
-                                 classfile: the jars of JavaFX and JGroups refer to annotations that they lack.
-                                 path: a module that contains only tests has no directory of classes. -->
-                            <arg>-Xlint:all,-processing,-classfile,-path</arg>
-                            <arg>-Werror</arg>
-                            <arg>-XDcompilePolicy=simple</arg>
-                            <arg>--should-stop=ifError=FLOW</arg>
-                            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                            <arg>-Xplugin:ErrorProne -XepOpt:NullAway:AnnotatedPackages=org.fulcrum -Xep:NullAway:ERROR ${errorprone.options}</arg>
-                        </compilerArgs>
-                        <annotationProcessorPaths>
-                            <path>
-                                <groupId>com.google.errorprone</groupId>
-                                <artifactId>error_prone_core</artifactId>
-                                <version>${errorprone.version}</version>
-                            </path>
-                            <path>
-                                <groupId>com.uber.nullaway</groupId>
-                                <artifactId>nullaway</artifactId>
-                                <version>${nullaway.version}</version>
-                            </path>
-                        </annotationProcessorPaths>
                     </configuration>
-                    <executions>
-                        <execution>
-                            <id>default-compile</id>
-                            <configuration>
-                                <compilerArgs combine.children="append">
-                                    <!-- An invalid doc comment is an error. `missing` is off, because it requires
-                                         @param and @return even if the first sentence describes them. -->
-                                    <arg>-Xdoclint:all/protected,-missing</arg>
-                                </compilerArgs>
-                            </configuration>
-                        </execution>
-                    </executions>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -431,6 +395,105 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- The checks of the code take more than half of the build's time. So ./fulcrum builds with -Dunchecked,
+                 except for its tests. -->
+            <id>checks</id>
+            <activation>
+                <property>
+                    <name>!unchecked</name>
+                </property>
+            </activation>
+            <build>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-compiler-plugin</artifactId>
+                            <configuration>
+                                <compilerArgs combine.children="append">
+                                    <!-- These warnings are switched off:
+                                         processing: no annotation processor handles the annotations of JUnit and picocli.
+                                         classfile: the jars of JavaFX and JGroups refer to annotations that they lack.
+                                         path: a module that contains only tests has no directory of classes. -->
+                                    <arg>-Xlint:all,-processing,-classfile,-path</arg>
+                                    <arg>-Werror</arg>
+                                    <arg>-XDcompilePolicy=simple</arg>
+                                    <arg>--should-stop=ifError=FLOW</arg>
+                                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                                    <arg>-Xplugin:ErrorProne -XepOpt:NullAway:AnnotatedPackages=org.fulcrum -Xep:NullAway:ERROR ${errorprone.options}</arg>
+                                </compilerArgs>
+                                <annotationProcessorPaths>
+                                    <path>
+                                        <groupId>com.google.errorprone</groupId>
+                                        <artifactId>error_prone_core</artifactId>
+                                        <version>${errorprone.version}</version>
+                                    </path>
+                                    <path>
+                                        <groupId>com.uber.nullaway</groupId>
+                                        <artifactId>nullaway</artifactId>
+                                        <version>${nullaway.version}</version>
+                                    </path>
+                                </annotationProcessorPaths>
+                            </configuration>
+                            <executions>
+                                <execution>
+                                    <id>default-compile</id>
+                                    <configuration>
+                                        <compilerArgs combine.children="append">
+                                            <!-- An invalid doc comment is an error. `missing` is off, because it requires
+                                                 @param and @return even if the first sentence describes them. -->
+                                            <arg>-Xdoclint:all/protected,-missing</arg>
+                                        </compilerArgs>
+                                    </configuration>
+                                </execution>
+                            </executions>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
+        </profile>
+        <profile>
+            <!-- The compiler plugin would take unchecked classes for current, and skip their checks. -->
+            <id>after-unchecked-build</id>
+            <activation>
+                <property>
+                    <name>!unchecked</name>
+                </property>
+                <file>
+                    <exists>${basedir}/target/unchecked</exists>
+                </file>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-clean-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>forget-unchecked-classes</id>
+                                <phase>initialize</phase>
+                                <goals>
+                                    <goal>clean</goal>
+                                </goals>
+                                <configuration>
+                                    <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                                    <filesets>
+                                        <fileset>
+                                            <directory>${project.build.directory}</directory>
+                                            <includes>
+                                                <include>unchecked</include>
+                                                <include>classes/**/*.class</include>
+                                            </includes>
+                                        </fileset>
+                                    </filesets>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <profile>
             <!-- On Debian 12, Maven runs on JDK 17, and javac needs a JVM of its own. Error Prone uses internals of javac,
                  which these flags open. For Maven's own JVM, the flags are in .mvn/jvm.config. -->

@@ -94,30 +94,12 @@ public final class Bench {
                 .toList();
         StringBuilder names = new StringBuilder();
         Benches.ALL.forEach(n -> names.append("  %-13s %s%n".formatted(n.name(), n.description())));
-        return """
-            usage: ./fulcrum bench [--quick | --against REV] [--json] [--protect-all | --security-off] [[--only] NAME…]
-
-            Measures Fulcrum on this machine, in a separate lab of two nodes. Most values are compared with a baseline,
-            which is measured in the same run and between the same nodes. Prints a table and writes the results to
-            testing/bench/results. The benches from "calls-loaded" on have their own files there. The file "latest"
-            has the results of all other benches, and is written only if all of them have run. The charts in docs/figures
-                follow the files.
-
-              --only NAME   run only this bench; can be repeated, and the word --only can be omitted
-              --quick       use fewer repetitions, and do not write the results to files
-              --against REV build a commit or a release such as 0.2, and measure both builds alternately. Prints the ratio
-                            and the spread of each figure, and writes no files. Without names, takes at most 10
-                            minutes and runs: %s
-              --json        print JSON instead of the table
-              --protect-all, --security-off
-                            give the two nodes stream.protection=all or security=off; do not write the results to files
+        return Checkout.helpOf(Bench.class) + """
 
             Names, in the order in which they run:
             %s
-            Exit status: 0 all goals met, 1 a bench failed or a goal was not met, 2 invalid arguments.
-            With --against, goals do not count: 1 means that a bench failed, or that a figure is worse by more than
-            15 %% and by more than its spread.
-            """.formatted(String.join(" ", compared), names);
+            Without names, --against runs: %s
+            """.formatted(names, String.join(" ", compared));
     }
 
     private int compare(String revision) throws IOException, InterruptedException {

@@ -1,10 +1,13 @@
 package org.fulcrum.lab;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 
 /** Finds the directories with the sources and the build of Fulcrum. Thread-safe. */
 public final class Checkout {
@@ -35,6 +38,17 @@ public final class Checkout {
     /** Runs a task for which {@link #product} returns another checkout. Threads that the task starts do not see it. */
     public static <T, X extends Throwable> T withProduct(Path checkout, ScopedValue.CallableOp<T, X> task) throws X {
         return ScopedValue.where(OTHER_PRODUCT, checkout).call(task);
+    }
+
+    /**
+     * Returns the file {@code help.txt} in the package of a tool. {@code ./fulcrum} prints it before the first build.
+     */
+    public static String helpOf(Class<?> tool) {
+        try (InputStream text = Objects.requireNonNull(tool.getResourceAsStream("help.txt"))) {
+            return new String(text.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Runs a command on this machine, in the own checkout. Kills the command after 30 minutes. */

@@ -43,11 +43,44 @@ class ScriptTest {
         assertTrue(result.text().contains("unknown verb 'frobnicate'"), result.text());
     }
 
+    /** The commands that would install, build or start something are scripts that record their calls. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void helpNeverInstallsBuildsOrStartsAnything(boolean isBuilt, @TempDir Path directory) throws Exception {
+        Path calls = Files.createFile(directory.resolve("calls"));
+        for (String name :
+                "apt-get apt-cache curl debootstrap dpkg-query flock make micromamba mvn unshare Xvfb".split(" ")) {
+            Path command = Files.writeString(directory.resolve(name), "#!/bin/sh\necho $0 >>" + calls + "; exit 1");
+            assertTrue(command.toFile().setExecutable(true));
+        }
+        Path checkout = isBuilt ? REPOSITORY : Files.createDirectory(directory.resolve("checkout"));
+        if (!isBuilt) {
+            String files =
+                    "fulcrum packaging testing/lab testing/runner testing/system/src/main/resources runtime/src/main/resources";
+            Checkout.run("sh", "-c", "tar -c --exclude=target " + files + " | tar -x -C $0", checkout.toString());
+        }
+        String verbs = "bench,bench idle,build,console,demo,demo --once,gallery,lab,lab up,lab down,lab chaos,"
+                + "lab clean-system,lab exec,lab slurm-site,mpirun,node,package,ps,run,test,test --all";
+        for (String words :
+                (verbs.replace(",", " --help,") + " -h,help bench,help console,help lab,help ps").split(",")) {
+            ProcessBuilder script = script(words.split(" "));
+            script.command().set(0, checkout.resolve("fulcrum").toString());
+            script.environment().put("PATH", directory + ":/usr/bin");
+            script.environment().remove("DISPLAY");
+
+            ScriptResult result = run(script);
+
+            assertEquals(0, result.status(), words + ": " + result.text());
+            assertTrue(result.text().matches("(?is).*(usage: |lab.sh ).*"), words + ": " + result.text());
+            assertEquals("", Files.readString(calls), words);
+        }
+        assertEquals(isBuilt, Files.exists(checkout.resolve("runtime/target")));
+    }
+
     @Test
-    void helpOfDemoDoesNotStartTheDemo() throws Exception {
-        ScriptResult result = fulcrum("demo", "--help");
-        assertEquals(0, result.status());
-        assertTrue(result.text().startsWith("usage: ./fulcrum demo"), result.text());
+    void helpOptionOfAProgramIsNotTakenForThatOfTheScript() throws Exception {
+        ScriptResult result = fulcrum("lab", "--name", "t-none", "exec", "n1", "ls", "--help");
+        assertTrue(result.status() != 0, result.text());
     }
 
     @ParameterizedTest
