@@ -238,7 +238,7 @@ cut_the_power_below_a_job() {
   until_deadline 90 grep -q ' errors=0$' "$sum_directory/sum.txt" || die 'the protected job has not restarted'
   say 'the job has restarted from its checkpoint, and its files are as if it had run once:'
   cat "$sum_directory/sum.txt"
-  [ "$(cat "$sum_directory/sum") $(wc -l <"$sum_directory/sum.txt")" = '78 13' ] || die 'the files of the protected job are wrong'
+  [ "$(cat "$sum_directory/sum") $(grep -c '^step ' "$sum_directory/sum.txt")" = '78 12' ] || die 'the files of the protected job are wrong'
   "$lab" on n3
 }
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the two commands of the README on a minimal Debian, in a clone of the last commit. The system uses the kernel, the
-# network and the local CA certificates of this machine, and a copy of its Maven cache. It is removed at the end.
+# Runs the two commands of the README in a clone of the last commit, on debootstrap's minbase with git and the CA
+# certificates. The system uses the kernel, the network and the local CA certificates of this machine, and a copy of its
+# Maven cache. It is removed at the end.
 set -euo pipefail
 
 readonly usage='usage: ./fulcrum lab clean-system bookworm|trixie [SHELL-COMMAND]
@@ -19,7 +20,7 @@ case $#:${1:-} in
     exit 2
     ;;
 esac
-base=$("$here/debian-root.sh" "$1")
+base=$("$here/debian-root.sh" --minimal "$1")
 system=$(mktemp -d "${base%/*}/clean.XXXXXX")
 trap 'rm -rf --one-file-system "$system"' EXIT
 cp -a "$base/." "$system"

@@ -3,10 +3,15 @@
 # The release and the mirror are those from which this machine gets its packages. Callers must not change the directory.
 #
 #   debian-root.sh [RELEASE PACKAGE…]   another release, with further packages
+#   debian-root.sh --minimal RELEASE    only debootstrap's minbase, git and the CA certificates
 set -euo pipefail
 
 readonly cache=/var/cache/fulcrum-lab
-readonly packages=systemd-sysv,dbus,udev,kmod,iproute2,procps,libssl3,openssh-server,python3-minimal
+packages=systemd-sysv,dbus,udev,kmod,iproute2,procps,libssl3,openssh-server,python3-minimal
+if [ "${1:-}" = --minimal ]; then
+  packages=git,ca-certificates
+  shift
+fi
 
 # shellcheck disable=SC1091
 # shellcheck source=/dev/null
@@ -14,7 +19,7 @@ own_release=$(. /etc/os-release && echo "$VERSION_CODENAME")
 release=${1:-$own_release}
 further=("${@:2}")
 root=$cache/$release-$(cksum <<<"$packages${further[*]}" | cut -d' ' -f1)
-readonly own_release release further root
+readonly packages own_release release further root
 
 create() {
   local mirror proxy=

@@ -221,7 +221,8 @@ enter() { # NODE CMD…
     exec nsenter --target "$init" "${namespaces[@]}" --cgroup -- \
       /usr/bin/env -i -C /root HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin "TERM=${TERM:-dumb}" "$@" 9>&-
   fi
-  export FULCRUM_LAB_MARK=$state PATH=$state/bin:$PATH
+  # Open MPI warns if neither the user's account nor SHELL names a shell that it knows. The user nobody has no shell.
+  export FULCRUM_LAB_MARK=$state PATH=$state/bin:$PATH SHELL=/bin/bash
   unset FULCRUM_LAB
   # shellcheck source=/dev/null
   if has_slurm; then source "$state/slurm/environment"; fi

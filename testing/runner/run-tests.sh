@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2154,SC2034
 # The verb `test`. ./fulcrum reads this file, and provides the variables and functions that are not defined here.
 
 readonly test_usage='usage: ./fulcrum test [--all] [--near | --upgrade] [--seed N] [MAVEN-OPTIONS…]
@@ -33,10 +33,6 @@ read_test_options() { # ARGUMENTS…
       --seed=* | -Dfulcrum.test.seed=*)
         seed=${1#*=}
         [[ $seed =~ ^[1-9][0-9]{0,17}$ ]] || die 2 "the seed must be a positive number of at most 18 digits, not '$seed'"
-        ;;
-      -h | --help)
-        printf '%s\n' "$test_usage"
-        exit 0
         ;;
       -Dtest=*) maven_options+=("$1" -Dsurefire.failIfNoSpecifiedTests=false) ;;
       *) maven_options+=("$1") ;;
@@ -101,6 +97,13 @@ check_format() {
   run_maven com.diffplug.spotless:spotless-maven-plugin:check "${maven_options[@]}"
 }
 
+# Starts this command again, with only the programs that a fresh machine would have.
+hide_unlisted_programs() { # ARGUMENTS…
+  [ -z "${FULCRUM_LISTED_PROGRAMS:-}" ] || return 0
+  FULCRUM_JAVA_HOME=$java_home exec "$repository/testing/runner/listed-programs.py" "${package_lists[@]}" -- \
+    "$repository/fulcrum" test "$@"
+}
+
 run_tests() { # ARGUMENTS…
   local status=0 scope=FIRST_TIER tests='the first tier of tests' started format_check
   read_test_options "$@"
@@ -118,6 +121,7 @@ run_tests() { # ARGUMENTS…
   elif [ -n "$all_tests" ]; then
     scope=ALL tests='all tests'
   fi
+  [ "$scope" != FIRST_TIER ] || hide_unlisted_programs "$@"
   choose_seed
   with_test_displays
   mkdir -p "$logs"

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the demo to its end, and ends it in the way in which users often end it. */
-@SecondTier
 @Tag("lab")
 @Tag("packaging.demo")
 class DemoTest {
@@ -30,6 +29,7 @@ class DemoTest {
      * a user closes a window.
      */
     @Test
+    @SecondTier
     void closingTheTerminalEndsTheDemoAndItsLab() throws IOException {
         Path repository = Checkout.own();
         String demo =
@@ -54,13 +54,22 @@ class DemoTest {
     }
 
     @Test
-    void wholeDemoSucceedsAndItsProtectedJobEndsOnAnotherNode() throws IOException {
+    void wholeDemoSucceedsWithoutAWarningWithOnlyItsOwnPackages() throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
-                Checkout.own().resolve("packaging/demo/demo.sh").toString(), "--once");
+                        "testing/runner/listed-programs.py",
+                        "packaging/apt-packages.txt",
+                        "packaging/demo/apt-packages.txt",
+                        "--",
+                        "packaging/demo/demo.sh",
+                        "--once")
+                .directory(Checkout.own().toFile())
+                .redirectErrorStream(true);
+        builder.environment().keySet().removeAll(List.of("DISPLAY", "SHELL"));
         builder.environment().put("FULCRUM_LAB", LAB);
         builder.environment().put("FULCRUM_JAVA_HOME", System.getProperty("java.home"));
         String output = Lab.awaitResult(builder.start(), Duration.ofMinutes(8)).requireSuccess();
         assertTrue(output.matches("(?s).*n3 has lost its power.*step 12: the sum is 78\n[^\n]* errors=0\n.*"), output);
+        assertFalse(output.matches("(?is).*(warning:|not found|has not stored).*"), output);
     }
 
     /** Returns all processes of this machine whose environment contains the lab's name. */
