@@ -4,7 +4,7 @@
 
     <groupId>org.fulcrum</groupId>
     <artifactId>fulcrum</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>Fulcrum</name>
     <description>Moves running, unmodified Linux processes from one machine to another.</description>

@@ -5,7 +5,7 @@
     <parent>
         <groupId>org.fulcrum</groupId>
         <artifactId>fulcrum</artifactId>
-        <version>0.4.0-SNAPSHOT</version>
+        <version>0.5.0-SNAPSHOT</version>
     </parent>
 
     <artifactId>native-btl</artifactId>

@@ -11,7 +11,7 @@ package org.fulcrum.runtime.api;
  */
 public record NodeRelease(int major, int minor, int minProtocol, int maxProtocol) {
     /** The release of the running code. Its number must be the version in pom.xml. */
-    public static final NodeRelease CURRENT = new NodeRelease(0, 4, 3, 3);
+    public static final NodeRelease CURRENT = new NodeRelease(0, 5, 3, 3);
 
     /** Release 0.3, which cannot test the UDP port of job networks. */
     public static final NodeRelease V0_3 = new NodeRelease(0, 3, 3, 3);

@@ -23,22 +23,23 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Upgrades three real nodes of release 0.3, one by one, while programs and jobs run. Security is on. The test builds
- * that release from the history of the clone.
+ * Upgrades three real nodes of the previous release, one by one, while programs and jobs run. Security is on. The test
+ * builds that release from the history of the clone.
  */
 @SecondTier
 @Tag("lab")
 @Tag("runtime.cluster")
 @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UpgradeTest {
-    private static final String OLD_RELEASE = "0.3";
-    private static final String OLD_VERSIONS = "0.3 (protocol 3)";
+    private static final String OLD_RELEASE = "0.4";
+    private static final String OLD_VERSIONS = OLD_RELEASE + " (protocol 3)";
     private static final String NEW_VERSIONS = NodeRelease.CURRENT.describe();
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -46,18 +47,12 @@ class UpgradeTest {
     /** Programs that stay away from home under the old release. */
     private static final List<String> PROGRAMS = List.of("xz", "gzip", "perl", "bc", "threads", "vectors");
 
-    private final Path oldRelease;
-    private final Lab lab;
+    private final Lab lab = Lab.up("t-upgrade", NODES.size(), Map.of(), List.of("n1: stop.own=stay"));
 
-    UpgradeTest() {
-        String commit = Checkout.run("packaging/release-commit.sh", OLD_RELEASE);
-        oldRelease = Path.of(Checkout.run("testing/lab/old-release.sh", commit, System.getProperty("java.home")));
-        lab = Lab.up("t-upgrade", NODES.size(), Map.of(), List.of("n1: stop.own=stay"));
-    }
-
-    /** The old release refuses the keys that it does not know. */
-    @BeforeEach
-    void startOldRelease() throws IOException {
+    /** An old release refuses the keys that it does not know. */
+    private void startRelease(String number) throws IOException {
+        String commit = Checkout.run("packaging/release-commit.sh", number);
+        Path oldRelease = Path.of(Checkout.run("testing/lab/old-release.sh", commit, System.getProperty("java.home")));
         String oldKeys = Files.readString(
                 oldRelease.resolve("runtime/src/main/java/org/fulcrum/runtime/input/file/ConfigKeys.java"));
         for (String node : NODES) {
@@ -107,6 +102,7 @@ class UpgradeTest {
 
     @Test
     void newHomeNodeTakesOverProgramsOnOldHosts() throws IOException {
+        startRelease(OLD_RELEASE);
         LabNode home = LabNode.of(lab, "n1");
         Programs.installInputs(home, 40_000_000, 5_000_000);
         Map<ProgramRun, Programs.Program> runs = new LinkedHashMap<>();
@@ -145,6 +141,7 @@ class UpgradeTest {
 
     @Test
     void movedJobsKeepTheirCallersAndCrossReleases() throws IOException {
+        startRelease(OLD_RELEASE);
         CalledJob ofNewCaller = new CalledJob("n1", "first");
         CalledJob ofOldCaller = new CalledJob("n3", "second");
         CalledJob crossing = new CalledJob("n1", "third");
@@ -166,8 +163,11 @@ class UpgradeTest {
         crossing.assertEndsOn("n3");
     }
 
-    @Test
-    void storedAndProtectedJobsOfTheOldReleaseContinue() throws IOException {
+    /** Each release that can store jobs stays in this list. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0.3", "0.4"})
+    void storedAndProtectedJobsOfAnOldReleaseContinue(String release) throws IOException {
+        startRelease(release);
         StepJob stored = new StepJob("n3", "");
         StepJob running = new StepJob("n1", "--protect 10h");
         StepJob crashing = new StepJob("n2", "--protect 10h");
@@ -184,7 +184,7 @@ class UpgradeTest {
         stored.order("hibernate");
 
         upgrade("n3");
-        leftBehind.order("hibernate"); // the old home cannot lead the order
+        leftBehind.order("hibernate"); // a home of 0.3 cannot lead the order
         upgrade("n1");
         upgrade("n2");
         leftBehind.order("resume");
@@ -196,6 +196,39 @@ class UpgradeTest {
         for (String node : List.of("n2", "n1")) {
             lab.off(node);
         }
+
+        crashing.assertRanOnce("1 2 2 3");
+        running.assertRanOnce("1 2 3 3");
+    }
+
+    /** The first part of each job waits for the second one, which makes the steps. */
+    @ParameterizedTest
+    @ValueSource(strings = "0.4")
+    void storedAndProtectedMultiNodeJobsOfAnOldReleaseContinue(String release) throws IOException {
+        startRelease(release);
+        StepJob stored = new StepJob("n3", "--nodes n1,n2");
+        StepJob running = new StepJob("n3", "--nodes n1,n2 --protect 10h");
+        StepJob crashing = new StepJob("n3", "--nodes n1,n2 --protect 10h");
+        List<StepJob> jobs = List.of(stored, running, crashing);
+        for (StepJob job : jobs) {
+            job.step(1);
+        }
+        running.order("checkpoint");
+        crashing.order("checkpoint");
+        for (StepJob job : jobs) {
+            job.step(2);
+        }
+        stored.order("hibernate");
+
+        upgrade("n2");
+        running.order("checkpoint");
+        upgrade("n1");
+        upgrade("n3");
+        stored.order("resume");
+        stored.assertRanOnce("1 2 3");
+        running.order("checkpoint");
+        running.step(3);
+        lab.off("n2");
 
         crashing.assertRanOnce("1 2 2 3");
         running.assertRanOnce("1 2 3 3");
@@ -218,9 +251,12 @@ class UpgradeTest {
 
         private final Path directory = Files.createTempDirectory(lab.stateDirectory(), "job");
 
-        StepJob(String home, String protection) throws IOException {
+        StepJob(String home, String ownOptions) throws IOException {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-            String options = protection.isEmpty() ? "" : protection + " --protect-except steps";
+            String options = ownOptions + (ownOptions.contains("--protect") ? " --protect-except steps" : "");
+            Files.writeString(directory.resolve("steps.sh"), SCRIPT);
+            String command =
+                    options.contains("--nodes") ? "ssh n2 \"cd $PWD; FULCRUM_JOB=$FULCRUM_JOB bash steps.sh\"" : SCRIPT;
             lab.exec(
                             home,
                             "setpriv",
@@ -234,7 +270,7 @@ class UpgradeTest {
                             "-c",
                             "touch steps; exec setsid -f fulcrum run " + options
                                     + " -- bash -c \"$0\" </dev/null >>out 2>&1",
-                            SCRIPT)
+                            command)
                     .requireSuccess();
         }
 
@@ -324,6 +360,7 @@ class UpgradeTest {
 
     @Test
     void mpiJobRunsWhileAllNodesAreUpgraded() throws IOException {
+        startRelease(OLD_RELEASE);
         MpiLab mpi = MpiLab.on(lab);
         MpiJob job = new MpiJob(
                 lab,
