@@ -33,6 +33,11 @@ public interface FileTarget {
         return false;
     }
 
+    /** Returns whether an earlier checkpoint protects the job well enough to wait for a better moment. */
+    default boolean canWait() {
+        return false;
+    }
+
     /** Returns whether the job is judged as if it had been protected from its start. */
     default boolean assumesGuard() {
         return false;

@@ -171,7 +171,7 @@ public final class JobExaminer implements AutoCloseable {
                     .toList();
             new CopyChecks(agent, inventory, files).check(listing.entries());
             if (target.staysOnNode()) {
-                RollbackChecks.check(inventory);
+                RollbackChecks.check(inventory, target);
             }
             if (target.staysOnNode() && job.keeperPid() == 0 && !target.assumesGuard()) {
                 InPlaceChecks.check(inventory);

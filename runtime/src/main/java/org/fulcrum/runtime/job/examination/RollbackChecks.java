@@ -9,6 +9,7 @@ import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartLink;
+import org.fulcrum.runtime.job.holding.DirectoryListing;
 import org.fulcrum.runtime.job.socket.SocketKind;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.network.TcpRepair;
@@ -21,22 +22,55 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 final class RollbackChecks {
     private static final Pattern ARCHIVING_OPTION =
             Pattern.compile("-[a-zA-Z&&[^Cf]]*[cru].*|--create|--append|--update");
-    private static final Pattern RECURSIVE_OPTION = Pattern.compile("-[a-zA-Z]*[rR].*|--recursive");
 
     private RollbackChecks() {}
 
-    static void check(JobInventory inventory) {
+    static void check(JobInventory inventory, FileTarget target) {
         for (int pid : inventory.filesByPid().keySet()) {
             List<String> words = List.of(ProcFs.text(pid, "cmdline").orElse("").split("\0", -1));
-            if (comparesFiles(ProcFs.text(pid, "comm").orElse("").strip(), words.subList(1, words.size()))) {
+            String program = ProcFs.text(pid, "comm").orElse("").strip();
+            List<String> arguments = words.subList(1, words.size());
+            boolean walks = walksTree(program, arguments, hasOpenDirectory(inventory, pid));
+            if (comparesFiles(program, arguments) || walks && target.canWait()) {
                 inventory
                         .findings()
                         .block(
                                 Obstacle.BUSY,
                                 pid,
                                 "it walks through files, and would notice their rollback; a checkpoint is possible when it has finished");
+            } else if (walks) {
+                inventory
+                        .findings()
+                        .warn(
+                                Obstacle.CHANGED_FILE,
+                                pid,
+                                "it walks through directories, and can fail or skip files if the job has removed them since the checkpoint");
             }
         }
+    }
+
+    private static boolean hasOpenDirectory(JobInventory inventory, int pid) {
+        return inventory.filesOf(pid).descriptors().stream()
+                .anyMatch(entry -> inventory.openFiles().get(entry.openFile()).content() instanceof DirectoryListing);
+    }
+
+    /**
+     * Returns whether a program remembers the inode numbers of the directories above its position. It may run for as
+     * long as the job, as {@code find -exec} does, so checkpoints cannot always wait for it.
+     */
+    static boolean walksTree(String program, List<String> arguments, boolean hasOpenDirectory) {
+        return switch (program) {
+            case "find", "bfs", "du" -> true;
+            case "chmod", "chown", "chgrp", "grep" -> hasOpenDirectory;
+            case "cp" -> isRecursive(arguments, "rRa") || arguments.contains("--archive");
+            case "diff" -> isRecursive(arguments, "r");
+            case "ls" -> isRecursive(arguments, "R");
+            default -> false;
+        };
+    }
+
+    private static boolean isRecursive(List<String> arguments, String letters) {
+        return arguments.stream().anyMatch(word -> word.matches("-[a-zA-Z]*[" + letters + "].*|--recursive"));
     }
 
     /** Lets the batch system check its programs in a frozen part. */
@@ -65,7 +99,7 @@ final class RollbackChecks {
             case "tar", "gtar" ->
                 arguments.stream().anyMatch(ARCHIVING_OPTION.asMatchPredicate())
                         || !arguments.isEmpty() && arguments.getFirst().matches("[a-zA-Z]*[cru][a-zA-Z]*");
-            case "rm" -> arguments.stream().anyMatch(RECURSIVE_OPTION.asMatchPredicate());
+            case "rm" -> isRecursive(arguments, "rR");
             case "find" -> arguments.contains("-delete");
             default -> false;
         };

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.job.move;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * checkpoint counts until {@link #complete}. The parts of a multi-node job take these steps together.
  */
 public final class CheckpointDestination extends ImageDestination {
+    /** Max time by which a checkpoint is overdue while it waits for a better moment. */
+    private static final Duration MAX_DELAY = Duration.ofMinutes(5);
+
     private final GuardRecord record;
     private final Guard guard;
     private final CheckpointPeers peers;
@@ -48,6 +52,7 @@ public final class CheckpointDestination extends ImageDestination {
     private final int position;
     private final boolean hasPeers;
     private final JobIncrements increments;
+    private final boolean canWait;
     private @Nullable CheckpointDraft files;
     private long offeredBytes;
     private long frozenMillis;
@@ -69,6 +74,9 @@ public final class CheckpointDestination extends ImageDestination {
         position = job.position();
         hasPeers = job.hasPeers();
         increments = context.increments().take(record.keeper(), home.image());
+        long ageMillis = System.currentTimeMillis() - Math.max(record.checkpointMillis(), job.startedMillis());
+        canWait = guard.state().isProtected()
+                && job.protection().stream().anyMatch(wish -> ageMillis < wish.intervalMillis() + MAX_DELAY.toMillis());
     }
 
     /** Describes the copy of a job or of its first part. */
@@ -84,6 +92,11 @@ public final class CheckpointDestination extends ImageDestination {
     @Override
     public boolean leavesJobAtHome() {
         return true;
+    }
+
+    @Override
+    public boolean canWait() {
+        return canWait;
     }
 
     /** The daemons of other nodes would report the owners of these mailboxes as ended after a restart. */

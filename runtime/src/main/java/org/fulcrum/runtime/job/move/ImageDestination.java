@@ -43,7 +43,8 @@ abstract class ImageDestination implements JobDestination {
     private static final Logger LOG = LoggerFactory.getLogger(ImageDestination.class);
     private static final int MAX_WITNESS_TRIES = 3;
     private static final int MAX_RESTART_WARNINGS = 10;
-    private static final Set<String> OF_LOCAL_FILES = Set.of(Obstacle.SCRATCH.code(), Obstacle.OUTSIDER.code());
+    private static final Set<String> OF_FILES =
+            Set.of(Obstacle.SCRATCH.code(), Obstacle.OUTSIDER.code(), Obstacle.CHANGED_FILE.code());
 
     final JobContext context;
     final JobStore store;
@@ -196,7 +197,7 @@ abstract class ImageDestination implements JobDestination {
         writer.writeRecord(FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(draft().ofJob, watched)));
         memoryBytes = job.memoryBytes() + job.examination().fileBytes(true);
         restartWarnings = job.examination().reasons().stream()
-                .filter(reason -> staysOnNode() && OF_LOCAL_FILES.contains(reason.code()))
+                .filter(reason -> staysOnNode() && OF_FILES.contains(reason.code()))
                 .limit(MAX_RESTART_WARNINGS)
                 .map(reason -> Obstacle.SCRATCH.warning("at a restart, " + reason.text()))
                 .toList();

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.protection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -94,8 +95,14 @@ public final class Rollback implements AutoCloseable {
 
     /** Undoes some logs, which are given in ascending order. Returns the notes of all attempts. */
     public RollbackNotes undo(List<Long> logs) throws IOException {
+        Set<String> restoredDirectories = new LinkedHashSet<>();
         for (long log : logs) {
-            read(log, record -> histories.add(log, record));
+            read(log, record -> {
+                histories.add(log, record);
+                if (record.isChange() && record.kind() != UndoRecord.Kind.CREATED) {
+                    restoredDirectories.add(FileCalls.parent(record.path()));
+                }
+            });
         }
         if (!progress.hasSteps() && !others.options().acceptsConflicts) {
             for (long log : logs) {
@@ -104,6 +111,9 @@ public final class Rollback implements AutoCloseable {
         }
         for (long log : logs.reversed()) {
             undoLog(log);
+        }
+        for (String directory : restoredDirectories) { // only now, each .git is back
+            noteCheckout(directory);
         }
         return notes;
     }
@@ -165,16 +175,14 @@ public final class Rollback implements AutoCloseable {
             progress.reach(log, record.position());
             names.undo(log, record);
         }
-        switch (record.kind()) {
-            case REMOVED, RENAMED, UNLINKED, BYTES, CLONED -> noteCheckout(FileCalls.parent(record.path()));
-            default -> {}
-        }
     }
 
     /** The index of git has the inode number and the ctime of each file, which no rollback can restore. */
-    private void noteCheckout(String directory) {
+    private void noteCheckout(String directory) throws IOException {
         for (String above = directory; searchedDirectories.add(above); above = FileCalls.parent(above)) {
+            deadline.suspend();
             if (files.status(above + "/.git").isPresent()) {
+                deadline.renew();
                 notes.add(RollbackNotes.Kind.CHECKOUT, above);
             }
         }

@@ -112,7 +112,7 @@ public final class RollbackNotes {
                         warning(Kind.DISCARDED, "there was no room to keep what the rollback has removed of %s"),
                         warning(
                                 Kind.CHECKOUT,
-                                "git may report restored files in %s as changed until `git status` has run"))
+                                "git may report restored files of the repository %s as changed until `git status` has run"))
                 .flatMap(some -> some)
                 .toList();
     }

@@ -18,7 +18,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param release the release that has written the image; only for people
  * @param checkpoint one element if the job may have run since the image was written
  * @param pageFiles the files that have the rest of the image, oldest first
- * @param restartWarnings what the job misses of its local files after a restart; only for people
+ * @param restartWarnings what the job misses or notices of its files after a restart; only for people
  * @param parts in a checkpoint of several parts, the labels of the further parts
  */
 public record StoredJob(

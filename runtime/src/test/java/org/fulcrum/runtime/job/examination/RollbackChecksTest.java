@@ -26,4 +26,25 @@ class RollbackChecksTest {
 
         assertEquals(delays, RollbackChecks.comparesFiles(words.getFirst(), words.subList(1, words.size())));
     }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            find . -exec simulate {} +, false, true
+            du -s frames, true, true
+            chmod -R go= frames, true, true
+            grep -r error logs, true, true
+            grep -ierror, false, false
+            cp -a frames copy, false, true
+            cp frame copy, false, false
+            diff -ur old new, false, true
+            ls -lR, false, true
+            ls -lart, false, false
+            python3 walk.py, true, false
+            """)
+    void programsThatWalkATreeAreRecognized(String command, boolean hasOpenDirectory, boolean walks) {
+        List<String> words = List.of(command.split(" ", -1));
+
+        assertEquals(
+                walks, RollbackChecks.walksTree(words.getFirst(), words.subList(1, words.size()), hasOpenDirectory));
+    }
 }

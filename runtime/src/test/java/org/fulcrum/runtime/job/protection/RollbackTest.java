@@ -106,6 +106,29 @@ class RollbackTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            print(file=open('tree/src/file', 'a'))                                | 1
+            os.chmod('tree/src/file', 0o600)                                      | 1
+            os.link('tree/src/file', 'tree/src/link')                             | 1
+            os.rename('tree/.git', 'tree/old'); write('tree/src/file', 'changed') | 1
+            write('tree/src/new', '')                                             | 0
+            """)
+    void rollbackNamesTheRepositoryWhoseFilesItRestores(String change, int count, @TempDir Path base)
+            throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("os.makedirs('tree/.git'); os.mkdir('tree/src'); write('tree/src/file', 'old')");
+            long first = program.checkpoint();
+            program.run(change);
+            program.crash();
+
+            List<String> named = program.rollBack(first, PLAIN, () -> {}).of(RollbackNotes.Kind.CHECKOUT);
+
+            assertEquals(
+                    count, named.stream().filter(path -> path.endsWith("/tree")).count(), named::toString);
+        }
+    }
+
     /** Version 3 only adds clones. A large file on another file system than the log gets none. */
     @Test
     void logOfVersion2IsUndone(@TempDir Path base) throws IOException {

@@ -42,6 +42,27 @@ class ProtectedJobsTest extends ProtectedJobLab {
         }
     }
 
+    /** After the rollback, the directories have other inode numbers than those that find has seen. */
+    @Test
+    void checkpointWaitsForFindSoThatItsTreeCanReturn() throws IOException {
+        String script = "set -e; mkdir -p tree/{1,2}/a/b/c/d/e/f/value; touch ready;"
+                + " find tree -name value -exec sh -c 'touch walking; until [ -e go1 ]; do sleep 0.05; done' ';' -print | sort;"
+                + " rm -r tree; touch removed; until [ -e go ]; do sleep 0.05; done";
+        try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "exec $JOB >out 2>&1", script)) {
+            job.await("walking");
+            assertContains(
+                    "(find): it walks through files", job.order("checkpoint").errors());
+            Files.createFile(job.file("go1"));
+            job.await("removed");
+
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+
+            job.finish().requireSuccess();
+            assertEquals("tree/1/a/b/c/d/e/f/value\ntree/2/a/b/c/d/e/f/value", job.text("out"));
+        }
+    }
+
     @Test
     void jobWithAPipeOfItsCallerReportsThatItIsUnprotected() throws IOException {
         try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "$JOB 2>err | cat", ScriptJob.PAUSE)) {
