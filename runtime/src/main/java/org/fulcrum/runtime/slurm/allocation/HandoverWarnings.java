@@ -15,8 +15,9 @@ public final class HandoverWarnings {
 
     private HandoverWarnings() {}
 
+    /** Only a line feed begins a line, and no test looks back further than one character. So a search is linear. */
     private static Pattern outsideComments(String words) {
-        return Pattern.compile("(?m)^[^#\\n]*\\b(" + words + ")\\b");
+        return Pattern.compile("(?md)^[^#\\n]*(?<!\\w)(" + words + ")(?!\\w)");
     }
 
     /** Returns the warnings about the text of a batch script. */

@@ -56,22 +56,34 @@ record Adoptions(SlurmContext context) {
             }
             context.moves().storage().relabel(part.get(), jobIn(part.get()).withSlurmId(slurmId));
         }
+        context.slurm().change(slurmId, now -> settings(job, now));
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the settings that give the Slurm job {@code next} a ticket. An existing ticket stays, because it counts
+     * the job's total time, and a user can ask for an adoption in the job's own allocation.
+     */
+    static List<String> settings(Job job, SlurmJob next) {
+        if (Ticket.of(next).isPresent()) {
+            return List.of();
+        }
         Ticket ticket = Ticket.issue(
                         next,
-                        jobId,
+                        job.id(),
                         Ticket.State.QUEUED,
                         job.isProtected() ? Set.of(Ticket.Flag.PROTECTED) : Set.of(),
                         next.times().startSeconds() * 1000)
                 .withRestarts(next.restarts() - 1);
-        context.slurm().change(slurmId, now -> List.of(TicketSettings.comment(now, ticket)));
-        return Optional.empty();
+        return List.of(TicketSettings.comment(next, ticket));
     }
 
     /** Returns why the Slurm job {@code next} must not take a job. */
     static Optional<String> obstacle(Job job, Optional<SlurmJob> former, SlurmJob next) {
         if (next.owner().uid() != job.uid()
                 || Ticket.of(next)
-                        .filter(ticket -> !ticket.job().equals(job.id()))
+                        .filter(ticket ->
+                                !ticket.job().equals(job.id()) || !job.slurmId().equals(next.id()))
                         .isPresent()) {
             return Optional.of("this allocation belongs to another job");
         }

@@ -17,9 +17,11 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the obstacles and warnings of a handover that need no controller. */
 class HandoverRulesTest {
@@ -43,6 +45,16 @@ class HandoverRulesTest {
         assertEquals(
                 List.of("the script contains SLURM_JOB_NODELIST, but Slurm's variables will still name the old node"),
                 HandoverWarnings.ofScript("#!/bin/sh\nssh ${SLURM_JOB_NODELIST} true\n"));
+    }
+
+    /** A search that begins again at each of these characters would take hours. */
+    @ParameterizedTest
+    @ValueSource(ints = {'\r', 0x85, 0x2028, 0x301})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void scriptWithMillionsOfUnusualCharactersIsSearchedOnce(int character) {
+        String script = "#!/bin/sh\necho " + Character.toString(character).repeat(2_000_000) + "\nsrun true\n";
+        assertTrue(HandoverWarnings.containsSrun(script));
+        assertEquals(List.of(), HandoverWarnings.ofScript(script));
     }
 
     @Test
@@ -178,6 +190,26 @@ class HandoverRulesTest {
                         SlurmJob.of(Map.of("JobID", "8", "UserID", uid, "NumNodes", nodes)))
                 .orElse("none");
         assertTrue(obstacle.contains(cause), obstacle);
+    }
+
+    private static SlurmJob allocation(String id, String ticket) {
+        return SlurmJob.of(Map.of(
+                "JobID", id, "UserID", "5", "NumNodes", "1", "State", "RUNNING", "admin_comment", ticket));
+    }
+
+    @Test
+    void adoptionNeverReplacesATicket() {
+        Job job = new Job("j-a", "", "", 5, "ann", 0, 1, 0, 0, 0, "7");
+        String round = "fulcrum:job=j-a,state=queued,limit=60,round=1,left=20,more=3580";
+        SlurmJob own = allocation("7", round);
+
+        assertEquals(Optional.empty(), Adoptions.obstacle(job, Optional.of(own), own)); // as in a repeated adoption
+        assertEquals(List.of(), Adoptions.settings(job, own));
+        assertTrue(Adoptions.obstacle(job, Optional.empty(), allocation("6", round))
+                .isPresent());
+        assertEquals(
+                List.of("AdminComment=fulcrum:job=j-a,state=queued,restarts=-1,norequeue=1"),
+                Adoptions.settings(job, allocation("8", "")));
     }
 
     @ParameterizedTest
