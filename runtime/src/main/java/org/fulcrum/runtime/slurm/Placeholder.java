@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,9 +13,17 @@ import java.util.stream.Stream;
  * drain. So Slurm gives it the next room that would fit the other job. It ends by itself 2 min after its start.
  *
  * @param minutes its time limit; 0 for that of the partition
+ * @param submitted receives the job's id at once, also if a later step fails. Cancel the job by that id, because its
+ *     owner may be able to change its name
  */
-public record Placeholder(SlurmController slurm, String name, SlurmJob model, long minutes, Set<String> excludedNodes) {
-    /** The highest priority that Slurm accepts. */
+public record Placeholder(
+        SlurmController slurm,
+        String name,
+        SlurmJob model,
+        long minutes,
+        Set<String> excludedNodes,
+        Consumer<String> submitted) {
+    /** The highest priority that Slurm accepts. job_submit.lua guards the jobs with this priority and the next two. */
     public static final long TOP_PRIORITY = 0xfffffffdL;
 
     /** Submits the job as root, without licences. So no limit of the model's user applies. Returns its id. */
@@ -65,7 +74,9 @@ public record Placeholder(SlurmController slurm, String name, SlurmJob model, lo
                         .collect(Collectors.joining(",")));
         words.addAll(options);
         words.add("--wrap=exec sleep 120");
-        return slurm.submit(words);
+        String id = slurm.submit(words);
+        submitted.accept(id);
+        return id;
     }
 
     private static void addUnlessEmpty(List<String> words, String option, String value) {

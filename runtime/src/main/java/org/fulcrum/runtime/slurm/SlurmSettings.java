@@ -43,6 +43,11 @@ public record SlurmSettings(Map<String, String> values) {
         return values.getOrDefault(key, "");
     }
 
+    /** Returns whether the controller runs a job_submit.lua. A node cannot see whether that loads Fulcrum's plugin. */
+    public boolean hasLuaPlugin() {
+        return get("JobSubmitPlugins").contains("lua");
+    }
+
     /** Returns the values of a key that later releases allow several times, as in {@code Epilog[0]}. */
     private List<String> all(String key) {
         return values.entrySet().stream()

@@ -55,7 +55,7 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
             results.accept(Level.NOTE.of(
                     CHECK, "a job may start while guests are still leaving", "let the Prolog run fulcrum-slurm"));
         }
-        if (!settings.get("JobSubmitPlugins").contains("lua")) {
+        if (!settings.hasLuaPlugin()) {
             results.accept(Level.NOTE.of(
                     CHECK,
                     "Slurm jobs cannot change their node",

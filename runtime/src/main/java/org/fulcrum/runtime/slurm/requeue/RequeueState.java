@@ -52,7 +52,7 @@ final class RequeueState {
         job = record.job();
         startMillis = context.clock().millis();
         requeuedMillis = startMillis;
-        turn = new Turn(context, job, isInherited);
+        turn = new Turn(context.slurm(), context.clock(), job, isInherited);
         reservation = new TargetReservation(context, job);
     }
 

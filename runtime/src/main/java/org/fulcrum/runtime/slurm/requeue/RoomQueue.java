@@ -3,6 +3,7 @@ package org.fulcrum.runtime.slurm.requeue;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +45,9 @@ final class RoomQueue {
     private final Map<String, Place> byJob = new ConcurrentHashMap<>();
     private final Map<Exclusion, Long> excludedNanos = new ConcurrentHashMap<>();
 
+    /** The placeholders that this object has submitted, and not yet cancelled. Guarded by the lock. */
+    private final Set<String> submittedIds = new HashSet<>();
+
     /** True while Slurm may have placeholders of this node that this object does not know. */
     private volatile boolean mayHaveStrays;
 
@@ -80,7 +84,8 @@ final class RoomQueue {
                             slurmJob.times().endSeconds() * 1000,
                             context.clock().epochMillis()),
                     60);
-            Placeholder placeholder = new Placeholder(context.slurm(), name(), slurmJob, minutes, excluded);
+            Placeholder placeholder =
+                    new Placeholder(context.slurm(), name(), slurmJob, minutes, excluded, submittedIds::add);
             mayHaveStrays = true;
             String id;
             try {
@@ -163,6 +168,7 @@ final class RoomQueue {
         try {
             if (!slurmId.isEmpty()) {
                 context.slurm().cancel(slurmId);
+                submittedIds.remove(slurmId);
             }
         } catch (IOException e) {
             mayHaveStrays = true;
@@ -171,11 +177,11 @@ final class RoomQueue {
         }
     }
 
-    /** Reads the states of all placeholders with one question, and cancels those that no job needs. */
+    /** Reads the states of all placeholders with one question. Cancels those that no job needs, and renamed ones. */
     void update() throws IOException {
         lock.lock();
         try {
-            if (byJob.isEmpty() && !mayHaveStrays) {
+            if (byJob.isEmpty() && submittedIds.isEmpty() && !mayHaveStrays) {
                 return;
             }
             mayHaveStrays = true;
@@ -200,8 +206,12 @@ final class RoomQueue {
                                 place.submitted,
                                 context.clock().nanos());
             });
-            if (!found.isEmpty()) {
-                context.slurm().cancel(found.keySet().toArray(String[]::new));
+            Set<String> strays = new HashSet<>(submittedIds);
+            strays.addAll(found.keySet());
+            byJob.values().forEach(place -> strays.remove(place.slurmId));
+            if (!strays.isEmpty()) {
+                context.slurm().cancel(strays.toArray(String[]::new));
+                submittedIds.removeAll(strays);
             }
             mayHaveStrays = false;
         } finally {

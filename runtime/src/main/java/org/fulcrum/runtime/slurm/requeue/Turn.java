@@ -34,7 +34,8 @@ final class Turn {
     /** Assumed max difference between the clocks of the controller and of this node. */
     private static final int CLOCK_SKEW_SECONDS = 5;
 
-    private final SlurmContext context;
+    private final SlurmController slurm;
+    private final NodeClock clock;
     private final Job job;
 
     /** Slurm no longer shows that a task is throttled once it has its own record and a start time. */
@@ -42,12 +43,17 @@ final class Turn {
 
     private OptionalLong delayedNanos = OptionalLong.empty();
     private boolean mayHavePlaceholder;
+
+    /** Empty if an earlier runtime has submitted the placeholder, or if sbatch has not answered. */
+    private String placeholderId = "";
+
     private boolean mayHaveDelays;
     private String arrayId = "";
 
     /** With {@code isInherited}, an earlier runtime may have submitted a placeholder, and delayed other tasks. */
-    Turn(SlurmContext context, Job job, boolean isInherited) {
-        this.context = context;
+    Turn(SlurmController slurm, NodeClock clock, Job job, boolean isInherited) {
+        this.slurm = slurm;
+        this.clock = clock;
         mayHaveDelays = isInherited;
         this.job = job;
         mayHavePlaceholder = isInherited;
@@ -66,11 +72,11 @@ final class Turn {
     void keep(SlurmJob slurmJob, Set<String> excludedNodes, long minutes) {
         try {
             delaySiblings(slurmJob);
-            if (!mayHavePlaceholder
-                    && (!slurmJob.demands().licences().isEmpty() || hasRivals(context.slurm(), slurmJob))) {
+            if (!mayHavePlaceholder && (!slurmJob.demands().licences().isEmpty() || hasRivals(slurm, slurmJob))) {
                 mayHavePlaceholder = true;
-                String unusedId =
-                        new Placeholder(context.slurm(), name(), slurmJob, minutes, excludedNodes).submitAsOwner(true);
+                Placeholder placeholder =
+                        new Placeholder(slurm, name(), slurmJob, minutes, excludedNodes, id -> placeholderId = id);
+                String unusedId = placeholder.submitAsOwner(true);
             }
         } catch (IOException e) {
             LOG.warn(
@@ -94,7 +100,7 @@ final class Turn {
 
     /** Extends the delay of the other tasks of the array, if that is due. */
     void renew(SlurmJob slurmJob) throws IOException {
-        if (delayedNanos.isPresent() && context.clock().nanos() - delayedNanos.getAsLong() > RENEWAL_NANOS) {
+        if (delayedNanos.isPresent() && clock.nanos() - delayedNanos.getAsLong() > RENEWAL_NANOS) {
             delaySiblings(slurmJob);
         }
     }
@@ -103,18 +109,18 @@ final class Turn {
         if (slurmJob.arrayId().isEmpty()) {
             return;
         }
-        long nowSeconds = context.clock().epochMillis() / 1000;
-        for (SlurmJob sibling : context.slurm().jobs("--states=PENDING", "--jobs=" + slurmJob.arrayId())) {
+        long nowSeconds = clock.epochMillis() / 1000;
+        for (SlurmJob sibling : slurm.jobs("--states=PENDING", "--jobs=" + slurmJob.arrayId())) {
             boolean delays = mustWait(sibling, nowSeconds) || delayedIds.contains(sibling.id());
             // Another handover may have delayed the task, and will shorten that delay at its own end.
             if (delays || sibling.isThrottled()) {
-                delayedNanos = OptionalLong.of(context.clock().nanos());
+                delayedNanos = OptionalLong.of(clock.nanos());
             }
             if (delays) {
                 observe(slurmJob);
                 mayHaveDelays = true;
                 delayedIds.add(sibling.id());
-                context.slurm().update(sibling, "StartTime=now+" + HANDOVER_DELAY_SECONDS);
+                slurm.update(sibling, "StartTime=now+" + HANDOVER_DELAY_SECONDS);
             }
         }
     }
@@ -159,17 +165,20 @@ final class Turn {
      */
     void release() throws IOException {
         delayedNanos = OptionalLong.empty();
-        if (mayHavePlaceholder) {
-            context.slurm().cancel("--name=" + name(), "--user=" + Integer.toUnsignedString(job.uid()));
-            mayHavePlaceholder = false;
+        if (!placeholderId.isEmpty()) {
+            slurm.cancel(placeholderId);
+        } else if (mayHavePlaceholder) {
+            slurm.cancel("--name=" + name(), "--user=" + Integer.toUnsignedString(job.uid()));
         }
+        placeholderId = "";
+        mayHavePlaceholder = false;
     }
 
     /** Follows the start of the job, or its return to the queue. */
     void pass() throws IOException {
         release();
         if (mayHaveDelays) {
-            shortenDelays(context.slurm(), context.clock(), arrayId, delayedIds);
+            shortenDelays(slurm, clock, arrayId, delayedIds);
             mayHaveDelays = false;
         }
         delayedIds.clear();

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +80,40 @@ class MultiNodeScenariosTest {
             cluster.machine("n1").killDaemon(1_000);
             cluster.time.run(5_000);
             assertEquals(List.of(), cluster.slurm.model.leftovers());
+        }
+    }
+
+    @Test
+    void renamedPlaceholderIsCancelledAndReplaced() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 2, true)) {
+            UserJob job = start(cluster);
+            cluster.machine("n1").setDrain(Optional.of(new JobDrainOrder(false, Optional.empty(), false)));
+            cluster.time.run(5_000);
+            String id = Integer.toString(Integer.parseInt(job.slurmId) + 1);
+            assertEquals("PENDING", cluster.slurm.model.report(id).state());
+
+            cluster.slurm.type("scontrol", "update", "JobId=" + id, "JobName=mine");
+            assertTrue(cluster.time.runUntil(
+                    5_000, () -> cluster.slurm.model.report(id).isOver()));
+            assertTrue(cluster.time.runUntil(
+                    120_000, () -> cluster.slurm.model.leftovers().contains("fulcrum-room-n1")));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void storedJobWaitsAheadOfTheQueueOnlyWithThePlugin(boolean hasPlugin) {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            if (!hasPlugin) {
+                cluster.slurm.model.removePlugin();
+            }
+            UserJob job = startBesideQueue(cluster);
+            RebootUnderTest unusedReboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
+
+            assertTrue(cluster.time.runUntil(
+                    60_000, () -> Ticket.of(inSlurm(cluster, job)).isPresent()));
+            Ticket ticket = Ticket.of(inSlurm(cluster, job)).orElseThrow();
+            assertEquals(List.of(hasPlugin, hasPlugin), List.of(ticket.goesFirst(), ticket.keptSeconds() != 0));
         }
     }
 

@@ -80,7 +80,8 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
 
     private String show(String subject, String last) {
         return switch (subject) {
-            case "config" -> "ProctrackType = proctrack/cgroup\nJobFileAppend = 1";
+            case "config" ->
+                "ProctrackType = proctrack/cgroup\nJobFileAppend = 1\nJobSubmitPlugins = " + model.submitPlugins;
             case "partition" -> "PartitionName=all State=UP PreemptMode=REQUEUE";
             case "hostnames" -> last.replace(',', '\n');
             case "reservation" ->
@@ -183,6 +184,7 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
     private void set(ModelJob job, String key, String value) {
         switch (key) {
             case "AdminComment" -> job.comment = value;
+            case "JobName" -> job.name = value;
             case "Requeue" -> job.isRequeueable = value.equals("1");
             case "ReservationName" -> job.reservation = value;
             case "StartTime" -> job.beginSeconds = time(value);

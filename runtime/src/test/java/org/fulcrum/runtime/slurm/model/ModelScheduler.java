@@ -41,6 +41,7 @@ public final class ModelScheduler {
     final Map<String, Reserved> reservations = new TreeMap<>();
     final Map<String, String> drainReasons = new TreeMap<>();
     final Set<String> downNodes = new TreeSet<>();
+    String submitPlugins = "lua";
     private final LongSupplier epochMillis;
     private final Launcher launcher;
 
@@ -57,6 +58,11 @@ public final class ModelScheduler {
 
     private ModelJob get(String id) {
         return Objects.requireNonNull(jobs.get(id));
+    }
+
+    /** Removes the job submit plugin from the controller's settings. */
+    public void removePlugin() {
+        submitPlugins = "(null)";
     }
 
     /** Returns the record of a job. */
