@@ -389,7 +389,7 @@ static int parse(int argc, char **argv, struct options *options)
 			break;
 		case 'x':
 			if (!protection_add_exception(optarg)) {
-				print_error("--protect-except %s: its directory does not exist, or all paths exceed 4,000 bytes", optarg);
+				print_error("--protect-except %s: the path is empty, or all paths exceed 4,000 bytes", optarg);
 				exit(EXIT_USAGE);
 			}
 			break;

@@ -3,7 +3,6 @@
 
 #include <err.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
@@ -24,21 +23,49 @@ static int first_filters;
 static const char *exception_options[sizeof(exceptions) / 5 + 1];
 static size_t exception_count;
 
-/* The guard compares paths without links. The file itself may not exist yet. */
+static char *drop_last_name(char *absolute)
+{
+	char *slash = strrchr(absolute, '/');
+
+	slash[slash == absolute ? 1 : 0] = '\0';
+	return absolute;
+}
+
+/*
+ * Stores the absolute path without links, which the guard compares. The job may create any number of the last names
+ * later, so those stay as they are.
+ */
+static bool resolve(const char *path, char real[PATH_MAX])
+{
+	char next[PATH_MAX], *rest;
+
+	if (*path == '\0' || strlen(path) >= PATH_MAX || realpath(*path == '/' ? "/" : ".", real) == NULL)
+		return false;
+	for (char *name = strtok_r(strdupa(path), "/", &rest); name != NULL; name = strtok_r(NULL, "/", &rest)) {
+		int length = snprintf(next, sizeof(next), "%s/%s", real[1] == '\0' ? "" : real, name);
+
+		if (length < 0 || length >= PATH_MAX)
+			return false;
+		if (realpath(next, real) != NULL)
+			continue;
+		strcpy(real, next);
+		if (strcmp(name, ".") == 0)
+			drop_last_name(real);
+		if (strcmp(name, "..") == 0)
+			drop_last_name(drop_last_name(real));
+	}
+	return true;
+}
+
 bool protection_add_exception(const char *path)
 {
-	char real[2 * PATH_MAX];
+	char real[PATH_MAX], *end = exceptions + strlen(exceptions);
 
-	if (realpath(path, real) == NULL) {
-		if (realpath(dirname(strdupa(path)), real) == NULL || strlen(path) >= PATH_MAX)
-			return false;
-		strcat(strcat(real, real[1] == '\0' ? "" : "/"), basename(strdupa(path)));
-	}
-	if (strlen(exceptions) + 2 * strlen(real) + 2 > sizeof(exceptions))
+	if (!resolve(path, real) || strlen(exceptions) + 2 * strlen(real) + 2 > sizeof(exceptions))
 		return false;
 	for (const char *at = real; *at != '\0'; at++)
-		sprintf(exceptions + strlen(exceptions), "%02x", (unsigned char)*at);
-	strcat(exceptions, ",");
+		end += sprintf(end, "%02x", (unsigned char)*at);
+	strcpy(end, ",");
 	return asprintf((char **)&exception_options[exception_count++], "--protect-except=%s", real) > 0;
 }
 
@@ -67,8 +94,8 @@ const char *protection_read_variables(void)
 	}
 	for (char *path = strtok(paths, ":"); path != NULL; path = strtok(NULL, ":"))
 		if (!protection_add_exception(path)) {
-			warnx("the job starts, but it is unprotected: FULCRUM_PROTECT_EXCEPT has %s, whose directory does not "
-			      "exist, or all paths exceed 4,000 bytes", path);
+			warnx("the job starts, but it is unprotected: FULCRUM_PROTECT_EXCEPT has %.100s, which cannot be "
+			      "resolved, or all paths exceed 4,000 bytes", path);
 			return NULL;
 		}
 	return time;

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-/* Adds a path of --protect-except. Returns false if its directory does not exist, or if there are too many. */
+/* Adds a path of --protect-except, which need not exist. Returns false if it is empty, or if the paths are too long. */
 bool protection_add_exception(const char *path);
 
 /* Returns the paths as the node reads them. */

@@ -3,16 +3,21 @@ package org.fulcrum.launcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the proxy of batch scripts with a fake node. */
 @Tag("native-btl.slurm")
@@ -109,6 +114,51 @@ class FulcrumSlurmTest {
                     List.of(run.status(), run.output()));
             assertTrue(run.errors().contains(cause) && run.errors().contains("it is unprotected"), run.errors());
         }
+    }
+
+    /** Starts the launcher as the proxy does. Checks the options that the node receives. */
+    private void assertRequests(String interval, String paths, List<String> expectedPaths) throws Exception {
+        try (FakeNode node = new FakeNode(directory)) {
+            node.answer("{\"ok\":false}\n");
+            FakeNode.Run run = node.run(List.of(
+                    "env",
+                    "--chdir=" + directory,
+                    "FULCRUM_PROTECT=" + interval,
+                    "FULCRUM_PROTECT_EXCEPT=" + paths,
+                    PROGRAM.resolveSibling("fulcrum-run").toString(),
+                    "--if-possible",
+                    "--batch",
+                    "--",
+                    "true"));
+            String expected = expectedPaths.stream()
+                    .map(path -> HexFormat.of().formatHex(path.getBytes(StandardCharsets.UTF_8)) + ",")
+                    .collect(Collectors.joining("", "\"protect\":\"" + interval + "\",\"protectExcept\":\"", "\""));
+            assertTrue(node.question().contains(expected), node.question() + run);
+        }
+    }
+
+    static Stream<String> workingOptions() throws Exception {
+        return Files.readAllLines(Path.of("../testing/support/protection-options.csv")).stream()
+                .filter(row -> row.endsWith(" true"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("workingOptions")
+    void launcherPassesOnWhatThePluginAccepts(String row) throws Exception {
+        String[] values = row.replace("'", "").split(", +");
+        assertRequests(values[0], values[1], List.of(values[1].split(":")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "new/deeper/logs/, new/deeper/logs",
+        "link/new/logs, real/new/logs",
+        "./new/./other/../logs, new/logs",
+        "new/../link/logs, real/logs"
+    })
+    void exceptionMayBeCreatedByTheScript(String path, String resolved) throws Exception {
+        Files.createSymbolicLink(directory.resolve("link"), Files.createDirectory(directory.resolve("real")));
+        assertRequests("10m", path, List.of(directory.toRealPath() + "/" + resolved));
     }
 
     /** On NFS, a rollback replaces the output by a copy. */

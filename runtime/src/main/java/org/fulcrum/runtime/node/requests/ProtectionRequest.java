@@ -10,7 +10,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.input.Durations;
 import org.fulcrum.runtime.job.Protection;
 
-/** Reads the options of {@code fulcrum run} for a protected job. */
+/** Reads the options of {@code fulcrum run} for a protected job. job_submit.lua has the same limits. */
 final class ProtectionRequest {
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
     private static final Duration MAX_INTERVAL = Duration.ofDays(30);
@@ -29,14 +29,15 @@ final class ProtectionRequest {
                 .orElseThrow(() -> new OperatorException(
                         "bad-request",
                         "--protect and FULCRUM_PROTECT take a time from 1s to 30d, such as 10m or 00:10:00"));
-        List<String> words = Stream.of(fields.textOrEmpty("protectExcept").split(","))
+        String paths = fields.optionalText("protectExcept").orElse("");
+        List<String> words = Stream.of(paths.split(","))
                 .filter(word -> !word.isEmpty())
                 .toList();
         if (words.size() > MAX_EXCEPTIONS || words.stream().anyMatch(word -> !isPath(word))) {
             throw new OperatorException(
                     "bad-request",
                     "--protect-except and FULCRUM_PROTECT_EXCEPT take at most " + MAX_EXCEPTIONS
-                            + " paths of at most 1,024 bytes");
+                            + " paths of at most 1,024 bytes, and not /");
         }
         return Optional.of(new Protection(
                 interval.toMillis(),

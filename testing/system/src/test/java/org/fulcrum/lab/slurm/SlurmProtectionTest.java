@@ -290,7 +290,7 @@ class SlurmProtectionTest extends SlurmSite {
                 "1h | --open-mode truncate | would truncate its output",
                 "10 | | take a time from 1s to 30d",
                 "1/h | | must be a time such as 10m",
-                "1h,FULCRUM_PROTECT_EXCEPT=log:/no/log | | has /no/log, whose directory"
+                "1h,FULCRUM_PROTECT_EXCEPT=log:/ | | paths of at most 1,024 bytes, and not /"
             })
     void outputNamesWhyAJobIsUnprotected(String value, @Nullable String options, String cause) throws IOException {
         try (BatchJob job = new BatchJob(
@@ -301,6 +301,21 @@ class SlurmProtectionTest extends SlurmSite {
             assertFalse(job.field("admin_comment").contains("fulcrum:job"));
             job.resume();
             job.awaitFields("FAILED " + (5 << 8), "State", "exit_code");
+        }
+    }
+
+    @Test
+    void directoryThatTheScriptCreatesIsLeftOutOfTheRollback() throws IOException {
+        String logs = "results/" + "a".repeat(200);
+        String script = "#FULCRUM --protect=1h --protect-except=" + logs + "\nmkdir -p " + logs + "; " + PAUSE
+                + "echo line | tee -a " + logs + "/log >>rolled-back; touch written; sleep 600";
+        try (BatchJob job = new BatchJob(lab, "", script)) {
+            run("fulcrum checkpoint " + job.name());
+            job.resume();
+            job.await("written");
+            run("scontrol requeue " + job.id());
+            awaitOutput("line\nline", "n3", "cat " + job.file(logs + "/log"));
+            awaitOutput("line", "n3", "cat " + job.file("rolled-back"));
         }
     }
 
