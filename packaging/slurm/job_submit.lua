@@ -4,6 +4,9 @@
 -- To call it by hand, load it with dofile, and call fulcrum_add_proxy(job_desc, partitions) in your slurm_job_submit.
 -- Return slurm.ESLURM_ACCESS_DENIED there if fulcrum_refuses(job_desc, nil, uid) is true, and in your slurm_job_modify
 -- if fulcrum_refuses(job_desc, job, uid) is.
+--
+-- The controller runs this code under its job lock, and a script can have megabytes. So a pattern for a whole script
+-- must take linear time, and a loop in Lua may see only a limited amount of text.
 
 -- The names of the partitions whose jobs get the proxy, such as {"pilot"}; nil for all partitions.
 fulcrum_partitions = nil
@@ -36,34 +39,141 @@ if [[ $SLURM_TASK_PID == "$$" && -n $SLURM_RESTART_COUNT$FULCRUM_RESUME ]]; then
 -- Linux reads at most this many bytes of a script's first line.
 local max_line_bytes = 255
 
-local time_units = " ms msec s sec secs second seconds m min mins minute minutes h hr hour hours d day days w week weeks "
+-- The limit for all #FULCRUM lines of a script together.
+local max_option_bytes = 16384
 
--- Accepts the forms of Durations.java.
-local function is_time(text)
-    local rest = text:gsub("%d+%.?%d*%s*(%a+)%s*", function(unit)
-        return time_units:find(" " .. unit:lower() .. " ", 1, true) and ""
+-- The search for misspelt #FULCRUM lines ends after this many bytes, or similar comments. It skips longer comments.
+local max_searched_bytes, max_similar_lines, max_similar_bytes = 65536, 100, 256
+
+-- The following checks accept only what the nodes accept. JobSubmitPluginTest compares them with the nodes' parsers.
+
+local unit_seconds = {}
+for names, seconds in pairs({["ms msec"] = 0.001, ["s sec secs second seconds"] = 1, ["m min mins minute minutes"] = 60,
+        ["h hr hour hours"] = 3600, ["d day days"] = 86400, ["w week weeks"] = 604800}) do
+    for name in names:gmatch("%a+") do
+        unit_seconds[name] = seconds
+    end
+end
+
+-- Returns the seconds of a time with units, or in one of Slurm's formats; 0 for any other text. See Durations.java.
+local function seconds_of(text)
+    if #text > 32 or text:find(("%d"):rep(10)) then
+        return 0
+    end
+    local days, clock = text:match("^(%d%d?%d?%d?%d?)%-(.*)$")
+    local parts = {}
+    local is_clock = (":" .. (clock or text)):gsub(":(%d+)", function(part)
+        parts[#parts + 1] = tonumber(part)
+        return ""
+    end) == ""
+    if is_clock and #parts <= 3 and (days or #parts > 1) then
+        local seconds = parts[1] * 3600 + (parts[2] or 0) * 60 + (parts[3] or 0)
+        return (days or #parts == 3) and tonumber(days or 0) * 86400 + seconds or seconds / 60
+    end
+    local sum = 0
+    local rest = text:gsub("(%d+%.?%d*) *(%a+) *", function(number, unit)
+        local seconds = not number:find("%.$") and unit_seconds[unit:lower()]
+        sum = sum + tonumber(number) * (seconds or 0)
+        return seconds and ""
     end)
-    local clock = text:gsub("^%d+%-", "")
-    return text ~= "" and (rest == "" or clock:find("^%d+$") or clock:find("^%d+:%d+$") or clock:find("^%d+:%d+:%d+$"))
+    return rest == "" and sum or 0
+end
+
+local function is_interval(text)
+    return seconds_of(text) >= 1 and seconds_of(text) <= 30 * 86400
+end
+
+local function is_total_time(text)
+    return seconds_of(text:find("^%d+$") and text .. "m" or text) >= 1
 end
 
 local function is_switch(text)
     return text == "on" or text == "off"
 end
 
--- What users can ask for, with a variable or with an option in a #FULCRUM line. `loss` is the result without the proxy.
+local function is_ipv4(text)
+    local count = 0
+    return (text .. "."):gsub("(%d%d?%d?)%.", function(part)
+        count = count + 1
+        return tonumber(part) <= 255 and ""
+    end) == "" and count <= 4
+end
+
+local function is_ipv6(text)
+    local groups = text:gsub(":(%d+%.%d+%.%d+%.%d+)$", function(tail) return is_ipv4(tail) and ":0:0" end)
+    local before, after = groups:match("^(.-)::(.*)$")
+    if before then
+        groups = (before == "" and "" or before .. ":") .. "0" .. (after == "" and "" or ":" .. after)
+    end
+    local rest, count = (groups .. ":"):gsub("%x%x?%x?%x?:", "")
+    return rest == "" and (count == 8 or before ~= nil and count < 8)
+end
+
+-- See PeerList.java.
+local function is_peer(word)
+    local address, ports = (word:find("^[%d-]+$") and ":" .. word or word):match("^(.*):([%d-]+)$")
+    local first, last = (ports or "1"):match("^(%d+)%-(%d+)$")
+    first = tonumber(first or (ports or "1"):match("^%d+$") or 0)
+    last = tonumber(last or first)
+    local host, bits = (address or word):match("^(.+)/(%d%d?%d?)$")
+    host, bits = host or address or word, tonumber(bits or 0)
+    if first < 1 or first > last or last > 65535 or (ports or ""):find(("%d"):rep(6)) or #host > 253 or bits > 128 then
+        return false
+    elseif host:find("^[%d.]+$") then
+        return is_ipv4(host) and bits <= 32
+    end
+    return host:find("^[%w_.-]*$") or host:find("^%[.*%]$") and is_ipv6(host:sub(2, -2))
+end
+
+local function are_peers(text)
+    local count = 0
+    for word in text:gmatch("[^,%s]+") do
+        count = count + 1
+        if count > 64 or not (word:find("^/") or is_peer(word)) then
+            return false
+        end
+    end
+    return count > 0
+end
+
+-- See ProtectionRequest.java and launcher/protection.c. The paths need not exist, because the script may create them.
+local function are_exceptions(text, work_dir)
+    local count, bytes = 0, 0
+    for path in text:gmatch("[^:]+") do
+        local absolute, depth = path:find("^/") and path or work_dir .. "/" .. path, 0
+        count, bytes = count + 1, bytes + #absolute
+        if count > 16 or #absolute > 1024 or bytes > 4000 or path:find("^~") or path:find("[*`]")
+            or path:find("%$[%a_{(]") or path:find("%%%d*[AajJNux]") then
+            return false
+        end
+        for name in absolute:gmatch("[^/]+") do
+            depth = math.max(0, depth + (name == ".." and -1 or name == "." and 0 or 1))
+        end
+        if depth == 0 then
+            return false
+        end
+    end
+    return count > 0
+end
+
+-- What users can ask for, with a variable or with an option in a #FULCRUM line. `accepts` checks the value of the
+-- variable, and `form` describes it. `loss` is the result without the proxy.
 local wishes = {
-    {option = "protect", variable = "FULCRUM_PROTECT", accepts = is_time, example = "10m", loss = "will be unprotected"},
-    {option = "protect-except", variable = "FULCRUM_PROTECT_EXCEPT", example = "PATH", separator = ":"},
-    {option = "total-time", variable = "FULCRUM_TOTAL_TIME", accepts = is_time, example = "7-00:00",
-        loss = "will end at its time limit"},
-    {option = "network", variable = "FULCRUM_NETWORK", accepts = is_switch, example = "on", default = "on",
+    {option = "protect", variable = "FULCRUM_PROTECT", accepts = is_interval,
+        form = "a time from 1s to 30d, such as 10m or 00:10:00", loss = "will be unprotected"},
+    {option = "protect-except", variable = "FULCRUM_PROTECT_EXCEPT", accepts = are_exceptions, separator = ":",
+        form = "a path other than /, without $VARIABLE, ~, * or %j, which are not expanded here; at most 16 paths, "
+            .. "of 1,024 bytes each and 4,000 bytes together"},
+    {option = "total-time", variable = "FULCRUM_TOTAL_TIME", accepts = is_total_time,
+        form = "a time above 0, such as 7-00:00", loss = "will end at its time limit"},
+    {option = "network", variable = "FULCRUM_NETWORK", accepts = is_switch, form = "on or off", default = "on",
         loss = "will have no job network"},
-    {option = "reset", variable = "FULCRUM_RESET", example = "HOST:PORT", separator = ",",
-        accepts = function(text) return text:find("^[%w%s%[%]_.,:/-]+$") end},
-    {option = "resume", variable = "FULCRUM_RESUME", example = "JOB", loss = "will not continue the stored job",
-        accepts = function(text) return text:find("^j%-%w+$") end},
-    {option = "proxy", variable = "FULCRUM_PROXY", accepts = is_switch, example = "off"},
+    {option = "reset", variable = "FULCRUM_RESET", accepts = are_peers, separator = ",",
+        form = "at most 64 of HOST, HOST:PORT, PORT, ADDRESS/BITS or /PATH, separated by commas"},
+    {option = "resume", variable = "FULCRUM_RESUME", form = "the id of a stored job, such as j-k3v9x2mqa7fd",
+        accepts = function(text) return #text == 14 and text:find("^j%-[%l%d]+$") end,
+        loss = "will not continue the stored job"},
+    {option = "proxy", variable = "FULCRUM_PROXY", accepts = is_switch, form = "on or off"},
 }
 
 local function wish_named(option)
@@ -78,83 +188,144 @@ end
 local function words_of(text)
     local words, word, quote = {}, nil, nil
     for character in (text .. " "):gmatch(".") do
-        if quote then
-            quote = character ~= quote and quote or nil
-            word = quote and word .. character or word
+        if character == quote then
+            quote = nil
+        elseif quote then
+            word[#word + 1] = character
         elseif character == '"' or character == "'" then
-            quote, word = character, word or ""
+            quote, word = character, word or {}
         elseif character == "#" and not word then
             break
         elseif character:find("%s") then
-            words[#words + 1], word = word, nil
+            words[#words + 1], word = word and table.concat(word), nil
         else
-            word = (word or "") .. character
+            word = word or {}
+            word[#word + 1] = character
         end
     end
     return not quote and words or nil
 end
 
+-- Returns the options among some words, each with its `wish` and `value`. Also returns the first word that is no option.
+local function options_in(words)
+    local options, index = {}, 1
+    while words[index] do
+        local option, value = words[index]:match("^%-%-([^=]*)=(.*)$")
+        local wish = wish_named(option or words[index]:match("^%-%-(.*)$"))
+        if not wish then
+            return options, words[index]
+        end
+        index = index + 1
+        if not value and words[index] and not words[index]:find("^%-%-") then
+            value, index = words[index], index + 1
+        end
+        options[#options + 1] = {wish = wish, value = value or wish.default or ""}
+    end
+    return options
+end
+
 -- Adds the variables of one #FULCRUM line to `values`. Returns what is wrong with the line, or nil.
-local function read_options(text, values)
-    local words = words_of(text)
+local function read_options(text, values, work_dir)
+    -- Any remark may follow the word off.
+    local after_off = text:match("^[ \t]+off%f[^%w](.*)$")
+    local words = words_of(after_off and (after_off:match("^%s+%-%-%a.*") or "") or text)
     if not words then
         return "a quote is not closed"
     end
-    while #words > 0 do
-        local word = table.remove(words, 1)
-        local option, value = word:match("^%-%-([^=]*)=(.*)$")
-        local wish = wish_named(option or word:match("^%-%-(.*)$"))
-        if not wish then
-            return word .. " is unknown; use --protect, --protect-except, --total-time, --network, --reset, --resume or off"
-        end
-        value = value or words[1] and not words[1]:find("^%-%-") and table.remove(words, 1) or wish.default or ""
-        if value == "" or wish.accepts and not wish.accepts(value) then
-            return "--" .. wish.option .. " needs a value, as in --" .. wish.option .. "=" .. wish.example
-        end
+    local options, unknown = options_in(words)
+    if unknown then
+        return unknown:sub(1, 80) .. " is unknown; use --protect, --protect-except, --total-time, --network, --reset, "
+            .. "--resume, or off on a line of its own"
+    end
+    for _, option in ipairs(options) do
+        local wish = option.wish
         local earlier = wish.separator and values[wish.variable]
-        values[wish.variable] = earlier and earlier .. wish.separator .. value or value
+        local value = earlier and earlier .. wish.separator .. option.value or option.value
+        if not wish.accepts(option.value, work_dir) or not wish.accepts(value, work_dir) then
+            return "--" .. wish.option .. " needs a value: " .. wish.form
+        end
+        values[wish.variable] = value
     end
 end
 
-local function is_misspelt(line)
-    local tag, option = line:match("^%s*#(%a+):?%s*%-%-([%a-]+)")
-    return tag ~= nil and (tag:upper() == "FULCRUM" or tag:upper():find("^F[UL]+[CR]") and wish_named(option))
-        or line:find("^%s*#FULCRUM[^%w_]") ~= nil
+-- Returns whether a comment that begins with a word like FULCRUM was meant as a #FULCRUM line.
+local function is_misspelt(line, is_in_header)
+    local gap, tag, rest = line:match("^%s*#(%s*)(%a+)[:=]?(.*)$")
+    local words = words_of(rest) or {}
+    local options, unknown = options_in(words)
+    if tag:upper():find("^F[ULCR]+M$") and (#options > 0 and not unknown or #words == 1 and words[1]:lower() == "off") then
+        return true
+    end
+    local option = rest:match("^%s*%-%-([%a-]+)")
+    return is_in_header and gap == ""
+        and (option and (tag:upper() == "FULCRUM" or wish_named(option)) or line:find("^%s*#FULCRUM[^%w_]"))
 end
 
--- Returns the variables that the #FULCRUM lines set, and the first error. Like #SBATCH lines, they end at the first command.
-local function read_wishes(script)
-    local values, number = {}, 0
-    for line in script:gmatch("([^\n]*)\n?") do
-        number = number + 1
-        if line:find("^%s*[^#%s]") then
-            break
-        end
-        local options, flaw = line:match("^#FULCRUM%s(.*)$"), nil
-        if not options then
-            flaw = is_misspelt(line) and "the line must begin with #FULCRUM and a blank"
-        elseif not options:find("^%s*off%f[^%w]") then
-            flaw = read_options(options, values)
-        end
+-- Returns the position of the first line from `start` on that begins with #FULCRUM, and whose rest matches a pattern.
+-- A plain search is much faster than a pattern.
+local function find_line(text, rest_pattern, start)
+    local position = text:find("\n#FULCRUM", start, true)
+    return position and text:find("\n#FULCRUM" .. rest_pattern, position)
+end
+
+local late_line = "a #FULCRUM line is ignored, because it follows the script's first command"
+
+-- Returns the variables that the #FULCRUM lines set, the first error, and whether a script within the script has such
+-- lines. Like #SBATCH lines, they end at the first command.
+local function read_wishes(job_desc)
+    local text, work_dir, values = "\n" .. (job_desc.script or ""), job_desc.work_dir or "", {}
+    local function failure(position, cause)
+        return values, "line " .. select(2, text:sub(1, position):gsub("\n", "")) .. " of the script: " .. cause
+    end
+    if not text:find("\n#FULCRUM", 1, true) then
+        text = text:sub(1, max_searched_bytes + max_similar_bytes + 1)
+    end
+    local header_end, bytes = text:find("\n[^%S\n]*[^#%s]") or #text, 0
+    local position = find_line(text, "[^%S\n]", 1)
+    while position and position < header_end do
+        local line = text:sub(position + 1, (text:find("\n", position + 1, true) or 0) - 1)
+        bytes = bytes + #line
+        local flaw = bytes > max_option_bytes and "the #FULCRUM lines exceed 16,384 bytes"
+            or read_options(line:sub(#"#FULCRUM" + 1), values, work_dir)
         if flaw then
-            return values, "line " .. number .. " of the script: " .. flaw
+            return failure(position, flaw)
+        end
+        position = find_line(text, "[^%S\n]", position + 1)
+    end
+
+    -- From here on, a line may belong to a here-document, or to another script that this one writes.
+    local own_end = math.min(text:find("<<", header_end, true) or #text, text:find("#!", header_end, true) or #text)
+    local late = position and find_line(text, "[ \t]+%-%-", position)
+    if late and late < own_end then
+        return failure(late, late_line .. "; move it up, or disable it with ##FULCRUM")
+    end
+    local count = 0
+    for start, line in text:sub(1, math.min(own_end, max_searched_bytes + max_similar_bytes + 1)):gmatch(
+            "()\n([ \t]*#[ \t]*[Ff][UuLl]+[CcRr][^\n]*)") do
+        count = count + 1
+        if count > max_similar_lines or start > max_searched_bytes then
+            break
+        elseif #line <= max_similar_bytes and not line:find("^#FULCRUM%s") and is_misspelt(line, start < header_end) then
+            return failure(start, "the line must begin with #FULCRUM and a blank; to disable it, write ##FULCRUM")
         end
     end
-    return values, nil, number
+    return values, nil, late ~= nil
 end
 
 -- A line of the script wins, because a job that submits another job passes on its own variables.
-local function apply_wishes(script, variables)
-    local values, _, first_command = read_wishes(script)
+local function apply_wishes(job_desc)
+    local variables, values, _, has_inner_lines = job_desc.environment, read_wishes(job_desc)
     for name, value in pairs(values) do
         if (variables[name] or value) ~= value then
             slurm.log_user("fulcrum: the #FULCRUM line of the script replaces the variable %s", name)
         end
         variables[name] = value
     end
-    local late = script:match("^(.*\n)#FULCRUM[ \t]+%-%-")
-    if late and first_command and select(2, late:gsub("\n", "")) >= first_command then
-        slurm.log_user("fulcrum: a #FULCRUM line is ignored, because it follows the script's first command")
+    if has_inner_lines then
+        slurm.log_user("fulcrum: %s", late_line)
+    end
+    if values.FULCRUM_PROTECT_EXCEPT and (variables.FULCRUM_PROTECT or "") == "" then
+        slurm.log_user("fulcrum: the job will be unprotected, because it has --protect-except without --protect")
     end
 end
 
@@ -173,7 +344,7 @@ local function runs_in_container(job_desc)
 end
 
 local function has_opted_out(job_desc, script)
-    return script:find("\n#FULCRUM[ \t]+off%f[^%w]") ~= nil or job_desc.environment.FULCRUM_PROXY == "off"
+    return find_line(script, "[ \t]+off%f[^%w]", 1) ~= nil or job_desc.environment.FULCRUM_PROXY == "off"
 end
 
 -- Returns whether all partitions in which the job may run have the proxy.
@@ -212,13 +383,14 @@ end
 
 -- Changes only the first line, so that line numbers stay the same. Linux passes at most one argument to an interpreter.
 local function add_proxy(job_desc, script)
-    local interpreter, argument, rest = script:match("^#![ \t]*(/[^ \t\n]*)[ \t]*([^\n]*)(.*)$")
-    if not interpreter or has_proxy(script) then
+    local first_line = script:sub(1, max_line_bytes + 1):match("^[^\n]*")
+    local interpreter, argument = first_line:match("^#![ \t]*(/[^ \t]*)[ \t]*(.*)$")
+    if not interpreter or #first_line > max_line_bytes or has_proxy(script) then
         return
     end
     local line = (proxy .. words_for_env(interpreter, argument:match("^(.-)[ \t]*$"))):match("^(.-) ?$")
     if #line <= max_line_bytes then
-        job_desc.script = line .. rest
+        job_desc.script = line .. script:sub(#first_line + 1)
     end
 end
 
@@ -246,7 +418,7 @@ function fulcrum_add_proxy(job_desc, partitions)
     if script == "" then
         return
     end
-    apply_wishes(script, job_desc.environment)
+    apply_wishes(job_desc)
     if is_in_pilot(job_desc, partitions) and not runs_in_container(job_desc) and not has_opted_out(job_desc, script) then
         add_proxy(job_desc, script)
     end
@@ -261,9 +433,25 @@ function fulcrum_add_proxy(job_desc, partitions)
     warn_of_lost_wishes(job_desc.environment, is_managed)
 end
 
+-- Returns why the #FULCRUM lines of a new job cannot work. See SlurmProtection.java.
+local function script_refusal(job_desc)
+    local values, flaw = read_wishes(job_desc)
+    if flaw or not values.FULCRUM_PROTECT or values.FULCRUM_PROXY == "off" or has_opted_out(job_desc, job_desc.script) then
+        return flaw
+    elseif job_desc.requeue == 0 then
+        return "#FULCRUM --protect needs a job that Slurm may requeue; remove --no-requeue"
+    elseif values.FULCRUM_NETWORK == "off" and job_desc.min_nodes ~= slurm.NO_VAL and job_desc.min_nodes > 1 then
+        return "#FULCRUM --protect needs a job network for a multi-node job; remove --network=off"
+    end
+end
+
+local function names_own_reservation(list)
+    local names = "," .. (list or "")
+    return names:find(",fulcrum-j-", 1, true) or names:find(",fulcrum-kept-", 1, true)
+end
+
 -- Slurm lets users raise the limit of a waiting job, but a stored job has already run. Fulcrum's own changes have a comment.
-local function time_refusal(job_desc, job, uid)
-    local ticket = (job.admin_comment or ""):match("fulcrum:job=%S*") or ""
+local function time_refusal(job_desc, job, ticket, uid)
     if job_desc.time_limit == slurm.NO_VAL or not ticket:find(",left=") or uid == 0 and job_desc.admin_comment ~= nil then
         return nil
     elseif not ticket:find(",set=") then
@@ -273,16 +461,72 @@ local function time_refusal(job_desc, job, uid)
     end
 end
 
+-- The lowest priority that Fulcrum sets. See Placeholder.java.
+local min_own_priority = 0xfffffffb
+
+-- Returns whether a job has Fulcrum's priority or reservation, or whether its ticket will give it one of them.
+local function is_ahead_of_queue(job, ticket)
+    local state = ticket:match(",state=(%l+)")
+    if state == "held" or state == "queued" then
+        if ticket:find(",first=") or ticket:find(",kept=") then
+            return true
+        end
+    elseif state and state ~= "running" and state ~= "protected" then
+        return true
+    end
+    return job.priority >= min_own_priority or names_own_reservation(job.resv_name)
+end
+
+-- The fields of an update that decide what a job gets, by the value that they have if they are not set.
+local demand_fields = {
+    {names = "account batch_features clusters cpus_per_tres exc_nodes features licenses mcs_label mem_per_tres "
+        .. "min_mem_per_cpu min_mem_per_node network partition prefer qos req_nodes reservation tres_bind tres_freq "
+        .. "tres_per_job tres_per_node tres_per_socket tres_per_task"},
+    {unset = slurm.NO_VAL, names = "max_cpus max_nodes min_cpus min_nodes num_tasks pn_min_tmp_disk req_switch time_min"},
+    {unset = slurm.NO_VAL16, names = "contiguous core_spec cores_per_socket cpus_per_task ntasks_per_node ntasks_per_socket "
+        .. "ntasks_per_tres pn_min_cpus reboot requeue segment_size shared sockets_per_node thread_spec threads_per_core"},
+}
+
+-- Slurm hides some fields from Lua. So an update must have a harmless field, and not only lack the other ones.
+local function is_harmless(job_desc, job)
+    for _, fields in ipairs(demand_fields) do
+        for name in fields.names:gmatch("%S+") do
+            if job_desc[name] ~= nil and job_desc[name] ~= fields.unset then
+                return false
+            end
+        end
+    end
+    if job_desc.time_limit ~= slurm.NO_VAL then
+        return job_desc.time_limit <= job.time_limit
+    end
+    -- A hold has the priority 0, and a release the priority INFINITE. `fulcrum resume` releases a job as its owner.
+    return job_desc.priority == 0 or job_desc.priority == slurm.INFINITE or job_desc.name ~= nil
+        or job_desc.comment ~= nil or job_desc.mail_user ~= nil or job_desc.mail_type ~= slurm.NO_VAL16
+end
+
+-- Slurm keeps a priority and a reservation through an update, so the owner could use them for a larger job.
+local function owner_refusal(job_desc, job, ticket)
+    local name = job.name or ""
+    -- A placeholder gets its priority after its submission, and has only its name until then.
+    if name:find("^fulcrum%-turn%-j%-") or name:find("^fulcrum%-room%-") then
+        return "this placeholder keeps resources for another job, so only an administrator may change it"
+    elseif is_ahead_of_queue(job, ticket) and not is_harmless(job_desc, job) then
+        return "the job is changing its allocation ahead of the queue; until it runs again, you can only hold, release "
+            .. "or cancel it, lower its time limit, and change its name, comment or mail"
+    end
+end
+
 -- Returns whether a new job, or the change of a job, must be refused. Sends the cause to the user.
 function fulcrum_refuses(job_desc, job, uid)
     local cause
     if job then
-        cause = time_refusal(job_desc, job, uid)
+        local ticket = (job.admin_comment or ""):match("fulcrum:job=%S*") or ""
+        cause = time_refusal(job_desc, job, ticket, uid)
+            or uid ~= 0 and uid == job.user_id and owner_refusal(job_desc, job, ticket) or nil
     else
-        cause = select(2, read_wishes(job_desc.script or ""))
+        cause = script_refusal(job_desc)
     end
-    local reservations = "," .. (job_desc.reservation or "")
-    if uid ~= 0 and (reservations:find(",fulcrum-j-", 1, true) or reservations:find(",fulcrum-kept-", 1, true)) then
+    if uid ~= 0 and names_own_reservation(job_desc.reservation) then
         cause = "this reservation is only for a job that changes its node"
     end
     if cause then

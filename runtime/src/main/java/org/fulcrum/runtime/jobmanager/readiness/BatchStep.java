@@ -22,7 +22,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 record BatchStep(Job job, JobGroups groups, Optional<BatchProxy> proxy) {
     private static final String STEP = "step_batch";
     private static final Set<String> HELPERS = Set.of("fulcrum-slurm", "fulcrum-witness");
-    private static final Pattern OPT_OUT = Pattern.compile("(?m)^#FULCRUM[ \\t]+off\\b");
+    private static final Pattern OPT_OUT = Pattern.compile("\\n#FULCRUM[ \\t]+off(?!\\p{Alnum})");
     private static final Pattern CONTAINER_VARIABLE =
             Pattern.compile("SLURM_CONTAINER|.*(?i:pyxis_container_(image|name))");
 

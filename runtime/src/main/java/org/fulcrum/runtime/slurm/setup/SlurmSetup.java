@@ -24,8 +24,12 @@ public final class SlurmSetup {
 
     private static final String PLUGINS = "JobSubmitPlugins";
     private static final String APPEND = "JobFileAppend";
-    private static final String PLUGIN_OF_RELEASE_03 =
-            "a18b954d455364709603bf1ee3362488f119ee47baa129c67706a3ff0fa81e30";
+
+    /** The checksums of the plugins of releases 0.3 and 0.4, which a site may have copied by hand. */
+    private static final List<String> RELEASED_PLUGINS = List.of(
+            "a18b954d455364709603bf1ee3362488f119ee47baa129c67706a3ff0fa81e30",
+            "a2c167476aa5267571f1073294c8661d7af5aa95bb195b0ef7ea65a57bc744a8");
+
     private static final Pattern LUA = Pattern.compile("(job_submit/)?lua");
 
     /** The plugin also names a directory lib/fulcrum-slurm. */
@@ -162,8 +166,7 @@ public final class SlurmSetup {
         Optional<String> hooked = drafts.text(luaScript);
         Optional<String> own = hooked.isEmpty() ? hooked : Optional.of(LuaHook.remove(hooked.get(), luaScript));
         boolean isStock = own.isPresent()
-                && (LuaHook.checksum(own.get()).equals(PLUGIN_OF_RELEASE_03)
-                        || own.equals(FileDrafts.read(pluginFile)));
+                && (RELEASED_PLUGINS.contains(LuaHook.checksum(own.get())) || own.equals(FileDrafts.read(pluginFile)));
         Optional<String> rest = own.filter(text -> !isStock && (!text.isBlank() || own.equals(hooked)))
                 .map(SlurmSetup::withoutReleasedCalls);
         drafts.put(luaScript, rest);

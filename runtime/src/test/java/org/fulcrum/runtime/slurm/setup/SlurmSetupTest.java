@@ -267,6 +267,17 @@ class SlurmSetupTest {
     }
 
     @Test
+    void copiedPluginOfAnEarlierReleaseIsReplaced() throws IOException {
+        write("slurm.conf", "JobSubmitPlugins=lua\nJobFileAppend=1\n");
+        Files.copy(
+                Path.of("src/test/resources/org/fulcrum/runtime/slurm/setup/job_submit-0.4.lua"),
+                etc.resolve("job_submit.lua"));
+        apply(setup().enable(ALL, false));
+        assertEquals(Files.readString(root.resolve("plugin.lua")), text(SlurmSetup.COPY));
+        assertFalse(text("job_submit.lua").contains("function fulcrum_add_proxy"));
+    }
+
+    @Test
     void safeLinesOfTheManualAreRemoved() throws IOException {
         write("slurm.conf", "Prolog=prolog\nEpilog=epilog\n");
         write("prolog", "#!/bin/sh\n[ ! -x %1$s ] || %1$s || true\n".formatted(program));

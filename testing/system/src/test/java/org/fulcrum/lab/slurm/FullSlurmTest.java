@@ -78,6 +78,24 @@ class FullSlurmTest extends SlurmSite {
     }
 
     @Test
+    void ownerCannotEnlargeAStoredJobOfADrainButHoldsAndResumesIt() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "-t 20 -c 2", SCRIPT)) {
+            fillCluster(600);
+            run("fulcrum drain n1 --jobs --hibernate --wait");
+            job.awaitFields(Long.toString(Placeholder.TOP_PRIORITY), "PriorityLong");
+            String update = AS_USER + "scontrol update JobId=" + job.id();
+            for (String change : List.of(" NumNodes=2", " MinMemoryNode=900", " Priority=0 NumNodes=2")) {
+                assertTrue(attempt(update + change).matches("(?s).*(denied|ahead of the queue).*"), change);
+            }
+            run(update + " Comment=mine && " + AS_USER + "scontrol hold " + job.id());
+            assertEquals("1 0", job.field("NumNodes", "PriorityLong"));
+            run("scancel --name filler; " + AS_USER + "fulcrum resume " + job.name() + " || true");
+            job.awaitSettled();
+            assertEndsOn(job.field("NodeList"), job);
+        }
+    }
+
+    @Test
     void jobThatItsUserStoresGainsNoPriority() throws IOException {
         try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
 

@@ -50,6 +50,7 @@ class SlurmWithoutFulcrumTest extends SlurmSite {
                 "#FULCRUM --network=off | ,,off",
                 "#FULCRUM --protcet=10m | line 2 of the script: --protcet=10m is unknown",
                 "~#FULCRUM --protect=10x | line 3 of the script: --protect needs a value",
+                "#FULCRUM --protect=30 | --protect needs a value: a time from 1s to 30d",
                 "#fulcrum --protect=10m | must begin with #FULCRUM",
                 "true~#FULCRUM --network | is ignored, because it follows"
             })
