@@ -30,9 +30,8 @@ final class ProtectionRequest {
                         "bad-request",
                         "--protect and FULCRUM_PROTECT take a time from 1s to 30d, such as 10m or 00:10:00"));
         String paths = fields.optionalText("protectExcept").orElse("");
-        List<String> words = Stream.of(paths.split(","))
-                .filter(word -> !word.isEmpty())
-                .toList();
+        List<String> words =
+                Stream.of(paths.split(",")).filter(word -> !word.isEmpty()).toList();
         if (words.size() > MAX_EXCEPTIONS || words.stream().anyMatch(word -> !isPath(word))) {
             throw new OperatorException(
                     "bad-request",

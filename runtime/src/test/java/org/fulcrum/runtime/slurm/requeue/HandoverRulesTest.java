@@ -193,8 +193,8 @@ class HandoverRulesTest {
     }
 
     private static SlurmJob allocation(String id, String ticket) {
-        return SlurmJob.of(Map.of(
-                "JobID", id, "UserID", "5", "NumNodes", "1", "State", "RUNNING", "admin_comment", ticket));
+        return SlurmJob.of(
+                Map.of("JobID", id, "UserID", "5", "NumNodes", "1", "State", "RUNNING", "admin_comment", ticket));
     }
 
     @Test
