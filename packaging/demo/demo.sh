@@ -237,7 +237,8 @@ cut_the_power_below_a_job() {
   touch "$job_directory/power-has-failed"
   until_deadline 90 grep -q ' errors=0$' "$sum_directory/sum.txt" || die 'the protected job has not restarted'
   say 'the job has restarted from its checkpoint, and its files are as if it had run once:'
-  cat "$sum_directory/sum.txt"
+  # mpirun and its child both set the child's process group. If the child is quicker, mpirun reports a harmless failure.
+  grep -v 'setpgid(.*) failed in parent' "$sum_directory/sum.txt"
   [ "$(cat "$sum_directory/sum") $(grep -c '^step ' "$sum_directory/sum.txt")" = '78 12' ] || die 'the files of the protected job are wrong'
   "$lab" on n3
 }
