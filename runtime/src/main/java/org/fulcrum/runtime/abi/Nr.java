@@ -484,6 +484,12 @@ public final class Nr {
     /** ftruncate(2). */
     public static final int FTRUNCATE = 77;
 
+    /** mkdirat(2). */
+    public static final int MKDIRAT = 258;
+
+    /** fchmod(2). */
+    public static final int FCHMOD = 91;
+
     /** fchown(2). */
     public static final int FCHOWN = 93;
 

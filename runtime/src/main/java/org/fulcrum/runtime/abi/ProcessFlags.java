@@ -22,6 +22,7 @@ public final class ProcessFlags {
     public static final int OPEN_TREE_CLONE = 1;
     public static final int AT_RECURSIVE = 0x8000;
     public static final int MOVE_MOUNT_F_EMPTY_PATH = 4;
+    public static final int MOVE_MOUNT_EMPTY_PATHS = MOVE_MOUNT_F_EMPTY_PATH | 0x40;
     public static final int MS_RDONLY = 1;
     public static final int CLOSE_RANGE_UNSHARE = 2;
     public static final int LANDLOCK_ACCESS_FS_EXECUTE = 1;

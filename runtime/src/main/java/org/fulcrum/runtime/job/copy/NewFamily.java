@@ -1,15 +1,11 @@
 package org.fulcrum.runtime.job.copy;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.Prctl.PR_SET_NO_NEW_PRIVS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_PARENT;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_BIND;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NODEV;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOEXEC;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_NOSUID;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
-import static org.fulcrum.runtime.abi.ProcessFlags.MS_REMOUNT;
 import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
 import static org.fulcrum.runtime.abi.ProcessFlags.P_PID;
 import static org.fulcrum.runtime.abi.ProcessFlags.WEXITED_ALL;
@@ -49,7 +45,9 @@ import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.job.scratch.ScratchListing;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 import org.fulcrum.runtime.linux.agent.ProcessId;
+import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.memory.StagedMemory;
 import org.fulcrum.runtime.linux.proc.Signals;
@@ -111,23 +109,19 @@ public final class NewFamily implements AutoCloseable {
         if (image.openFiles().stream().anyMatch(file -> file.content() instanceof TerminalEnd)) {
             sessions.mountTerminals();
         }
-        for (String directory : privateDirectories) {
-            String files = privateDirectory(directory, moveId);
-            String action = "giving the job its own " + directory;
-            keeper.require(action, Nr.MKDIR, FileCalls.parent(files), 0700);
-            int outer = keeper.require(action, Nr.OPEN, FileCalls.parent(files), O_DIRECTORY | O_NOFOLLOW);
-            keeper.require(action, Nr.MKDIR, files, 0);
-            keeper.require(action, Nr.CHMOD, files, 01777);
-            keeper.require(action, Nr.MOUNT, files, directory, 0, MS_BIND);
-            keeper.require(
-                    action,
-                    Nr.MOUNT,
-                    0,
-                    directory,
-                    0,
-                    MS_REMOUNT | MS_BIND | MS_NOSUID | MS_NODEV | FileCalls.noExecFlag(keeper, directory));
-            keeper.require(action, Nr.FCHOWN, outer, user.uid(), user.gid()); // only now may the user change the path
-            keeper.call(Nr.CLOSE, outer);
+        privateDirectories.forEach(directory -> mountPrivate(keeper, directory, moveId, user));
+    }
+
+    /** Covers a scratch directory with its {@link #privateDirectory}. Under Slurm, the user may own the former. */
+    static void mountPrivate(SystemCalls root, String directory, String moveId, JobUser user) {
+        String action = "giving the job its own " + directory;
+        String path = privateDirectory(directory, moveId);
+        try (PinnedFile scratch = PinnedFile.findDirectory(root, directory);
+                PinnedFile outer = scratch.createDirectory(FileCalls.name(FileCalls.parent(path)));
+                PinnedFile files = outer.createDirectory(FileCalls.name(path)).require(action)) {
+            files.changeMode(action, 01777);
+            files.mountOn(action, scratch);
+            outer.changeOwner(action, user.uid(), user.gid());
         }
     }
 

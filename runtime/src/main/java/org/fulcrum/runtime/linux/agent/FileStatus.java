@@ -45,6 +45,7 @@ public record FileStatus(
     private static final int BLOCK_BYTES = 512;
     private static final int BASIC_FIELDS = 0x7ff;
     private static final int BIRTH_FIELD = 0x800;
+    private static final int MOUNT_FIELD = 0x1000;
 
     /** The errors of a lookup that describe its path. All others are failures of the storage. */
     private static final Set<Integer> PATH_ERRORS =
@@ -52,8 +53,11 @@ public record FileStatus(
 
     /** Returns the cached status of a descriptor of the runtime. */
     public static FileStatus of(int fd) {
-        return of(RUNTIME, fd, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC)
-                .orElseThrow(() -> new KernelException("reading the status of a file", Errno.EACCES));
+        return of(RUNTIME, fd).orElseThrow(() -> new KernelException("reading the status of a file", Errno.EACCES));
+    }
+
+    static Optional<FileStatus> of(SystemCalls calls, int fd) {
+        return of(calls, fd, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC);
     }
 
     /** Returns the status of a path, without following a last symbolic link. */
@@ -99,6 +103,13 @@ public record FileStatus(
             throw new KernelException("reading the status of " + path, errno);
         }
         return errno == 0 ? Optional.of(decode(s)) : Optional.empty();
+    }
+
+    /** Returns the id of the mount that has a directory; 0 if the directory is missing. */
+    public static long mountOf(SystemCalls calls, String directory) {
+        ByteBuffer s = struct(STATX_BYTES);
+        calls.call(Nr.STATX, AT_FDCWD, directory + "/.", AT_STATX_DONT_SYNC, MOUNT_FIELD, s);
+        return s.getLong(144);
     }
 
     /** Returns whether two times of creation are equal, or one of them is unknown. */

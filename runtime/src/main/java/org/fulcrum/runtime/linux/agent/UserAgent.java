@@ -229,7 +229,7 @@ public final class UserAgent implements SystemCalls, AutoCloseable {
     }
 
     /** Adds the names in an open directory to a list. Returns a negative errno after a failure. */
-    private static long readNames(SystemCalls reader, long fd, int enough, List<String> names) {
+    static long readNames(SystemCalls reader, long fd, int enough, List<String> names) {
         ByteBuffer listing = struct(LISTING_BYTES);
         long bytes = 0;
         while (names.size() < enough && (bytes = reader.call(Nr.GETDENTS64, fd, listing, LISTING_BYTES)) > 0) {
