@@ -10,6 +10,7 @@ import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.home.BorrowedDescriptors.DescriptorCopy;
 import org.fulcrum.runtime.linux.sys.Kernel;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.linux.sys.NativeMemory;
 import org.fulcrum.runtime.platform.CallLayout;
 
@@ -59,9 +60,15 @@ final class FigureReads {
         long from = movesPosition ? Kernel.call(Nr.LSEEK, file.fd(), 0, SEEK_CUR) : call.argument(3);
         int programFd = (int) call.argument(0);
         ReadText previous = texts.remove(programFd);
-        byte[] whole = previous != null && previous.isContinuedBy(file.procPath(), from)
-                ? previous.bytes()
-                : currentText(descriptors.procView().root() + file.procPath(), call);
+        byte[] whole;
+        try {
+            whole = previous != null && previous.isContinuedBy(file.procPath(), from)
+                    ? previous.bytes()
+                    : currentText(file, call);
+        } catch (KernelException e) {
+            results.send(call, -e.errno());
+            return;
+        }
         int start = (int) Math.min(from, whole.length);
         byte[] part = new byte[Math.min(whole.length - start, call.length(1))];
         System.arraycopy(whole, start, part, 0, part.length);
@@ -77,10 +84,10 @@ final class FigureReads {
         results.send(call.sequence(), part.length, 0);
     }
 
-    private static byte[] currentText(String path, CallRequest call) {
+    private static byte[] currentText(DescriptorCopy file, CallRequest call) {
         NativeMemory bodyContents = new NativeMemory(call.length(0));
         bodyContents.copyFrom(0, call.inputAddress(0), call.length(0));
-        return OwnFigures.contents(path, bodyContents.get(0, call.length(0)));
+        return OwnFigures.contents(file.procPath(), file.fd(), bodyContents.get(0, call.length(0)));
     }
 
     private void addOutput(byte[] bytes) {

@@ -1,14 +1,16 @@
 package org.fulcrum.runtime.home;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.platform.ProcSelfFiles;
 
 /**
@@ -39,30 +41,40 @@ final class OwnFigures {
             "voluntary_ctxt_switches",
             "nonvoluntary_ctxt_switches");
 
+    private static final int PART_BYTES = 4096;
+
+    /** Enough for the status of a process with the max number of groups. */
+    private static final int MAX_BYTES = 1 << 20;
+
     private OwnFigures() {}
 
     /**
      * Returns the file contents that the process must see.
      *
      * @param path path of the deputy's file
+     * @param fd a copy of the program's descriptor for that file
      * @param body contents of the body's file
      */
-    static byte[] contents(String path, byte[] body) {
+    static byte[] contents(String path, int fd, byte[] body) {
         String text = new String(body, StandardCharsets.ISO_8859_1);
         String whole = switch (ProcSelfFiles.name(path)) {
-            case "stat" -> stat(text, read(path));
-            case "status" -> status(text, read(path));
+            case "stat" -> stat(text, read(fd));
+            case "status" -> status(text, read(fd));
             default -> text;
         };
         return whole.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static String read(String path) {
-        try {
-            return Files.readString(Path.of(path), StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + path, e);
-        }
+    /** Does not use the path. A program with its own mounts could make that path lead to any file of root. */
+    private static String read(int fd) {
+        StringBuilder text = new StringBuilder();
+        ByteBuffer part = struct(PART_BYTES);
+        int bytes;
+        do {
+            bytes = RUNTIME.require("reading a file of /proc", Nr.PREAD64, fd, part, PART_BYTES, text.length());
+            text.append(new String(head(part, bytes), StandardCharsets.ISO_8859_1));
+        } while (bytes == PART_BYTES && text.length() < MAX_BYTES);
+        return text.toString();
     }
 
     /** Combines the contents of stat from the body and the home node. */

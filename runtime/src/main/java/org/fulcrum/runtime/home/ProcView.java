@@ -11,17 +11,16 @@ import org.fulcrum.runtime.platform.ProcSelfFiles;
  * The directory /proc as a deputy sees it. A program in a PID namespace may have the /proc of this namespace, or that
  * of the node.
  *
- * @param root the path that leads to the program's root directory; empty if the program sees the node's /proc
+ * @param isOfNode whether the program sees the node's /proc
  * @param pid the number under which the program appears there
  */
-record ProcView(String root, int pid) {
+record ProcView(boolean isOfNode, int pid) {
     /** Returns the view of a deputy. */
     static ProcView of(Mirrors mirrors) {
         int localPid = mirrors.pid();
-        String root = "/proc/" + localPid + "/root";
-        return mirrors.isNested() && !device(root + "/proc").equals(device("/proc"))
-                ? new ProcView(root, PidNamespace.innerId(localPid))
-                : new ProcView("", localPid);
+        return mirrors.isNested() && !device("/proc/" + localPid + "/root/proc").equals(device("/proc"))
+                ? new ProcView(false, PidNamespace.innerId(localPid))
+                : new ProcView(true, localPid);
     }
 
     private static Object device(String path) {
@@ -38,7 +37,7 @@ record ProcView(String root, int pid) {
     }
 
     private int programId(int name, Mirrors mirrors) {
-        return root.isEmpty() && mirrors.isNested() ? PidNamespace.innerId(name) : name;
+        return isOfNode && mirrors.isNested() ? PidNamespace.innerId(name) : name;
     }
 
     /** Returns the path of a file that describes the deputy, with the id of the thread that the host knows. */

@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.MapFlags.MREMAP_DONTUNMAP;
 import static org.fulcrum.runtime.abi.MapFlags.MREMAP_MAYMOVE_FIXED;
 import static org.fulcrum.runtime.abi.Page.PAGE_BYTES;
 
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.proc.MappingFile;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.Vma;
@@ -109,6 +113,16 @@ public final class FileViews {
     /** Returns whether a mapping of the process is a view. */
     boolean contains(Vma v) {
         return views.containsValue(v.start());
+    }
+
+    /** Opens the file of the view for a mapping. Returns a descriptor of the runtime, or a negative errno. */
+    int open(Vma v) throws IOException {
+        Long view = views.get(v);
+        return view == null
+                ? -Errno.ENOENT
+                : ProcFs.mappingAt(process.pid(), view)
+                        .map(mapping -> MappingFile.open(process.pid(), mapping))
+                        .orElse(-Errno.ENOENT);
     }
 
     /** Moves the view for a mapping to its place. Returns false if there is no such view. */

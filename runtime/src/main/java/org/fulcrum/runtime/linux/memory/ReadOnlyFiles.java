@@ -1,11 +1,17 @@
 package org.fulcrum.runtime.linux.memory;
 
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
+
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.RemoteMemory;
 import org.fulcrum.runtime.linux.sys.KernelException;
@@ -67,16 +73,18 @@ public final class ReadOnlyFiles {
 
     /**
      * Returns whether the memory is a copy of the file. While it was away, the program may have unmapped the file and
-     * used the addresses for other data.
+     * used the addresses for other data. Reads the mapped file, because the user can make its path lead to any other.
      */
     private boolean hasContents(Vma file) {
         RemoteMemory memory = new RemoteMemory();
-        try (InputStream in = Files.newInputStream(path(file))) {
-            in.skipNBytes(file.offset());
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int fd = pool.add(views.open(file));
             for (long at = file.start(); at < file.end(); at += CHUNK_BYTES) {
                 int length = (int) Math.min(CHUNK_BYTES, file.end() - at);
-                if (!Arrays.equals(
-                        Arrays.copyOf(in.readNBytes(length), length), memory.read(process.pid(), at, length))) {
+                ByteBuffer bytes = struct(length);
+                RUNTIME.require(
+                        "reading " + file.path(), Nr.PREAD64, fd, bytes, length, file.offset() + at - file.start());
+                if (!Arrays.equals(head(bytes, length), memory.read(process.pid(), at, length))) {
                     return false;
                 }
             }
