@@ -1,17 +1,18 @@
 package org.fulcrum.runtime.mailbox;
 
-import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CLOEXEC;
 import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
 import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
 import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
-import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
+import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 
 /**
  * A mailbox file on this node, which a body of the same user wants to open or remove.
@@ -22,7 +23,6 @@ import org.fulcrum.runtime.linux.sys.NativeMemory;
  * @param gid group id of the owner
  */
 public record MailboxFile(Path path, boolean own, int uid, int gid) {
-    private static final int OWNER_ONLY_MODE = 0600;
 
     /**
      * Opens the file for reading and writing. A body may create only its own mailbox.
@@ -35,20 +35,33 @@ public record MailboxFile(Path path, boolean own, int uid, int gid) {
         if ((flags & ~(O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW)) != 0 || creates && !own) {
             return -Errno.EACCES;
         }
-        int openFlags = O_RDWR | O_CLOEXEC | O_NOFOLLOW | (creates ? O_CREAT | O_EXCL : 0);
-        long fd = Kernel.call(Nr.OPENAT, AT_FDCWD, nativePath().address(), openFlags, OWNER_ONLY_MODE);
-        if (creates && !Kernel.failed(fd)) {
-            Kernel.call(Nr.FCHOWN, fd, uid, gid);
+        return (creates ? create(path, uid, gid) : open(path)).fd();
+    }
+
+    /** Opens a mailbox. Its user owns the directory, and may have put any link there. */
+    static PinnedFile open(Path file) {
+        try (PinnedFile directory = directoryOf(file)) {
+            return directory.openOwnersFile(FileCalls.name(bytesOf(file)));
         }
-        return fd;
+    }
+
+    /** Creates an empty file for a mailbox, and opens it. */
+    static PinnedFile create(Path file, int uid, int gid) {
+        try (PinnedFile directory = directoryOf(file)) {
+            return directory.createFile(FileCalls.name(bytesOf(file)), uid, gid);
+        }
+    }
+
+    private static PinnedFile directoryOf(Path file) {
+        return PinnedFile.find(FileCalls.parent(bytesOf(file)));
+    }
+
+    private static String bytesOf(Path file) {
+        return new String(file.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
     /** Removes the file if the mailbox belongs to the body itself. Returns 0 or a negative errno. */
     public long unlink() {
-        return own ? Kernel.call(Nr.UNLINKAT, AT_FDCWD, nativePath().address(), 0) : -Errno.EACCES;
-    }
-
-    private NativeMemory nativePath() {
-        return NativeMemory.ofString(path.toString());
+        return own ? RUNTIME.call(Nr.UNLINK, bytesOf(path)) : -Errno.EACCES;
     }
 }

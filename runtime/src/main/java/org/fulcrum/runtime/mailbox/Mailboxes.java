@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,8 +26,10 @@ import java.util.stream.Stream;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.postal.mailbox.MailboxException;
 import org.fulcrum.postal.mailbox.MailboxMemory;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.sys.HostUser;
 import org.fulcrum.runtime.linux.sys.HostUsers;
@@ -56,7 +57,6 @@ public final class Mailboxes {
             PosixFilePermissions.fromString("rwx------");
     private static final Set<PosixFilePermission> ROOT_DIRECTORY_PERMISSIONS =
             PosixFilePermissions.fromString("rwx--x--x");
-    private static final Set<PosixFilePermission> MAILBOX_PERMISSIONS = PosixFilePermissions.fromString("rw-------");
     private static final String HIDDEN_PREFIX = "+";
 
     private final Path directory;
@@ -149,7 +149,8 @@ public final class Mailboxes {
         Path path = directory.resolve(Integer.toString(uid));
         try {
             Files.createDirectory(path, PosixFilePermissions.asFileAttribute(USER_DIRECTORY_PERMISSIONS));
-            chown(path, uid, gid);
+            Files.setAttribute(path, "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
+            Files.setAttribute(path, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
         } catch (FileAlreadyExistsException exists) {
             if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
                 throw new IOException(path + " is not a directory", exists);
@@ -161,11 +162,6 @@ public final class Mailboxes {
     /** Returns an object that translates the mailbox paths of a process. */
     public MailPaths mailPaths(Supplier<ProcessKey> key, int homeUid, HostUser owner) {
         return new MailPaths(directory, homeUid, owner, address -> owners.isOwn(key.get(), address));
-    }
-
-    private static void chown(Path file, int uid, int gid) throws IOException {
-        Files.setAttribute(file, "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
-        Files.setAttribute(file, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
     }
 
     boolean isOwn(ProcessKey key, Vma v) {
@@ -292,14 +288,12 @@ public final class Mailboxes {
 
     Path createHidden(Address owner, long bytes, int uid, int gid) throws IOException {
         Path file = userDirectory(uid, gid).resolve(HIDDEN_PREFIX + owner.fileName());
-        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            try (FileChannel channel = FileChannel.open(
-                    file,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(MAILBOX_PERMISSIONS))) {
-                SparseFile.extend(channel, bytes);
+        try (PinnedFile created = MailboxFile.create(file, uid, gid)) {
+            if (created.fd() != -Errno.EEXIST) {
+                try (FileChannel channel = created.channel(file.toString())) {
+                    SparseFile.extend(channel, bytes);
+                }
             }
-            chown(file, uid, gid);
         }
         return file;
     }

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Set;
 import org.fulcrum.postal.mailbox.MailboxException;
 import org.fulcrum.postal.mailbox.MailboxMemory;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 
 /** A mailbox file that is mapped into this runtime until {@link #close}. */
 final class MappedMailbox implements AutoCloseable {
@@ -22,8 +20,8 @@ final class MappedMailbox implements AutoCloseable {
      * @throws IOException if the file does not exist or is not a mailbox
      */
     MappedMailbox(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                file, Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS))) {
+        try (PinnedFile opened = MailboxFile.open(file);
+                FileChannel channel = opened.channel(file.toString())) {
             MemorySegment mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size(), arena);
             memory = MailboxMemory.open(mapped);
         } catch (MailboxException | IllegalArgumentException none) {

@@ -1,16 +1,13 @@
 package org.fulcrum.runtime.mailbox;
 
-import static org.fulcrum.runtime.abi.OpenFlags.AT_FDCWD;
-import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR_CLOEXEC_NOFOLLOW;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 import org.fulcrum.runtime.linux.sys.Kernel;
-import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /** Creates and empties sparse files. These consist mostly of holes, which use no storage. */
 final class SparseFile {
@@ -28,19 +25,19 @@ final class SparseFile {
      * then read zeros.
      */
     static void empty(Path file) throws IOException {
-        long bytes = Files.size(file);
-        long fd = Kernel.call(
-                Nr.OPENAT, AT_FDCWD, NativeMemory.ofString(file.toString()).address(), O_RDWR_CLOEXEC_NOFOLLOW);
-        if (Kernel.failed(fd)) {
-            throw new IOException("cannot open " + file + ": errno " + -fd);
-        }
-        try {
-            long result = Kernel.call(Nr.FALLOCATE, fd, PUNCH_HOLE_KEEP_SIZE, 0, bytes);
+        try (PinnedFile opened = MailboxFile.open(file)) {
+            int fd = opened.fd();
+            long result = fd < 0
+                    ? fd
+                    : Kernel.call(
+                            Nr.FALLOCATE,
+                            fd,
+                            PUNCH_HOLE_KEEP_SIZE,
+                            0,
+                            FileStatus.of(fd).size());
             if (Kernel.failed(result)) {
                 throw new IOException("cannot free the memory of " + file + ": errno " + -result);
             }
-        } finally {
-            Kernel.call(Nr.CLOSE, fd);
         }
     }
 }

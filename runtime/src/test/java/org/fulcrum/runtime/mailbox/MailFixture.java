@@ -29,6 +29,7 @@ final class MailFixture {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             SparseFile.extend(channel, MailboxMemory.sizeBytes(RING_BYTES));
         }
+        Files.setOwner(file, Files.getOwner(file.resolveSibling("")));
         createInFile(file, owner);
     }
 
@@ -43,7 +44,8 @@ final class MailFixture {
 
     /** Copies a mailbox without the holes of its file, which would fill 570 MB of the disk. */
     static void copy(Path from, Path to) throws Exception {
-        Process cp = new ProcessBuilder("cp", "--sparse=always", from.toString(), to.toString()).start();
+        Process cp = new ProcessBuilder("cp", "--sparse=always", "--preserve=ownership", from.toString(), to.toString())
+                .start();
         if (cp.waitFor() != 0) {
             throw new IOException("cp failed: " + to);
         }

@@ -110,6 +110,20 @@ class MailboxesTest {
         assertEquals(List.of(), fileNames());
     }
 
+    /** Without fs.protected_hardlinks, a user can link any file of the run directory's file system. */
+    @Test
+    void hardLinkToAFileOfAnotherUserIsNoMailbox() throws Exception {
+        Path foreign = run.resolve("foreign");
+        MailFixture.createFile(foreign, OWNER);
+        Path link = Files.createLink(userDirectory.resolve(OWNER.fileName()), foreign);
+
+        assertEquals(-Errno.EACCES, new MailboxFile(link, true, USER, USER).open(2));
+        mailboxes.seal(KEY, USER);
+        assertFalse(MailFixture.read(foreign, MailboxMemory::isSealed));
+        mailboxes.hideMailbox(KEY, USER);
+        assertEquals(OWNER, MailFixture.read(foreign, MailboxMemory::owner));
+    }
+
     /** A process may return to a node before its earlier body there has ended. */
     @Test
     void endingBodyRemovesOnlyItsOwnMailbox() throws Exception {

@@ -3,7 +3,7 @@ package org.fulcrum.runtime.job.holding;
 import static org.fulcrum.runtime.abi.FileControl.FIONREAD;
 import static org.fulcrum.runtime.abi.FileControl.INOTIFY_IOC_SETNEXTWD;
 import static org.fulcrum.runtime.abi.FileControl.IN_READS;
-import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_PATH_CLOEXEC;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.container.MountPlan;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.Numbered;
@@ -95,9 +95,9 @@ public record FileWatcher(@Numbered(1) List<Watch> watches) implements Holding {
                 .array();
         String root = "/proc/" + pid + "/root";
         for (String point : MountPlan.pointsOf(ProcFs.text(pid, "mountinfo").orElse(""), major + ":" + minor)) {
-            try (DescriptorPool pool = new DescriptorPool()) {
-                int mount = pool.add((int) RUNTIME.call(Nr.OPEN, root + point + "/", O_DIRECTORY_CLOEXEC));
-                int fd = job.files().own((int) RUNTIME.call(Nr.OPEN_BY_HANDLE_AT, mount, handle, O_PATH_CLOEXEC));
+            try (PinnedFile found = PinnedFile.find(root + point + "/");
+                    PinnedFile mount = found.child(".", O_DIRECTORY)) {
+                int fd = job.files().own((int) RUNTIME.call(Nr.OPEN_BY_HANDLE_AT, mount.fd(), handle, O_PATH_CLOEXEC));
                 if (fd >= 0
                         && FileStatus.ofTarget(root + FileCalls.link(RUNTIME, "/proc/self/fd/" + fd))
                                 .map(FileStatus::key)

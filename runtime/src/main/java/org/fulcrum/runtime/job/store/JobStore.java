@@ -1,9 +1,7 @@
 package org.fulcrum.runtime.job.store;
 
-import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY_CLOEXEC;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOCTTY;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
-import static org.fulcrum.runtime.abi.OpenFlags.O_NONBLOCK_CLOEXEC;
+import static org.fulcrum.runtime.abi.OpenFlags.O_DIRECTORY;
+import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.head;
@@ -32,9 +30,9 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.input.file.TextFile;
-import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
@@ -273,14 +271,13 @@ public final class JobStore {
     /** A user may replace any name by a link or a pipe at any time. So all names are relative to an open directory. */
     private Optional<StoreEntry> read(String name) throws IOException {
         SealKeys known = keys();
-        try (DescriptorPool pool = new DescriptorPool()) {
-            int fd = pool.add((int) RUNTIME.call(Nr.OPEN, directory + "/" + name, O_DIRECTORY_CLOEXEC | O_NOFOLLOW));
+        try (PinnedFile store = PinnedFile.find(directory + "/.");
+                PinnedFile entry = store.child(name, O_DIRECTORY)) {
+            int fd = entry.fd();
             if (NO_SUCH_FILE.contains(-fd)) {
                 return Optional.empty();
             }
-            Optional<FileStatus> status = fd < 0
-                    ? FileStatus.of(RUNTIME, directory + "/" + name)
-                    : FileStatus.ofTarget("/proc/self/fd/" + fd);
+            Optional<FileStatus> status = fd < 0 ? FileStatus.of(RUNTIME, directory + "/" + name) : entry.status();
             JobUser owner = status.map(found -> new JobUser(found.uid(), found.gid(), List.of()))
                     .orElse(StoreEntry.UNKNOWN_OWNER);
             long millis = TimeUnit.NANOSECONDS.toMillis(
@@ -289,13 +286,12 @@ public final class JobStore {
             boolean isListed = false;
             try {
                 Kernel.check(fd >= 0 && status.isEmpty() ? -Errno.EIO : fd, "its directory cannot be opened");
-                files = namesIn(Path.of("/proc/self/fd/" + fd), MAX_FILES, "", () -> {});
+                files = namesIn(Path.of(entry.path()), MAX_FILES, "", () -> {});
                 isListed = true;
-                Labels.Opened label = Labels.open(
-                        readLabel(pool.add((int) RUNTIME.call(
-                                Nr.OPENAT, fd, ImageDirectory.LABEL, O_NONBLOCK_CLOEXEC | O_NOFOLLOW | O_NOCTTY))),
-                        name,
-                        known);
+                Labels.Opened label;
+                try (PinnedFile file = entry.child(ImageDirectory.LABEL, O_RDONLY)) {
+                    label = Labels.open(readLabel(file.fd()), name, known);
+                }
                 // A file server may give the files of root to another user.
                 if (label.job().user().uid() != owner.uid()
                         && label.job().user().uid() != 0) {

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.linux.files;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -73,7 +73,11 @@ public final class FileHashes implements AutoCloseable {
     public synchronized void requestHash(String path) {
         if (!background.isShutdown() && waiting.size() < MAX_WAITING_FILES && waiting.add(path)) {
             background.execute(() -> {
-                FileStamp.of(path).filter(stamp -> knownHash(stamp).isEmpty()).ifPresent(stamp -> hash(path, stamp));
+                try (PinnedFile file = PinnedFile.find(path)) {
+                    FileStamp.of(file.path())
+                            .filter(stamp -> knownHash(stamp).isEmpty())
+                            .ifPresent(stamp -> hash(path, file, stamp));
+                }
                 waiting.remove(path);
                 if (waiting.isEmpty()) {
                     store.saveChanges();
@@ -86,20 +90,20 @@ public final class FileHashes implements AutoCloseable {
      * Hashes a file in a child process with the lowest priority. A Java thread with this priority would delay each
      * garbage collection on a crowded node, and with it all other threads.
      */
-    private void hash(String path, FileStamp stamp) {
+    private void hash(String path, PinnedFile file, FileStamp stamp) {
+        // The files of /proc have the size 0, and a read of some of them never ends.
+        String source = stamp.size() == 0
+                ? "/dev/null"
+                : "/proc/" + ProcessHandle.current().pid() + "/fd/" + file.fd();
         try {
             Process child = ChildProcesses.start(
-                    new ProcessBuilder("nice", "-n", "39", "xargs", "-0", "sha256sum", "--zero", "--")
-                            .redirectErrorStream(true));
-            try (OutputStream name =
-                    child.getOutputStream()) { // Java would convert an argument to the locale's charset
-                name.write(path.getBytes(StandardCharsets.ISO_8859_1));
-            }
+                    new ProcessBuilder("nice", "-n", "39", "sha256sum", source).redirectErrorStream(true));
+            child.getOutputStream().close();
             String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (child.waitFor() != 0 || output.length() < HASH_DIGITS) {
                 throw new IOException(output.strip());
             }
-            if (FileStamp.of(path).equals(Optional.of(stamp))) {
+            if (FileStamp.of(file.path()).equals(Optional.of(stamp))) {
                 store.put(stamp.text(), output.substring(0, HASH_DIGITS));
             }
         } catch (IOException e) {

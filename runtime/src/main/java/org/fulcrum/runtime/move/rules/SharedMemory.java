@@ -1,9 +1,10 @@
 package org.fulcrum.runtime.move.rules;
 
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.SeccompFilter;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
 import org.fulcrum.runtime.linux.memory.MemoryDescriptors;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.platform.OpenMemory;
@@ -62,24 +65,15 @@ final class SharedMemory {
         if (inodes.isEmpty()) {
             return Optional.empty();
         }
-        try (DirectoryStream<Path> names =
-                Files.newDirectoryStream(Path.of("/proc/" + pid + "/root/dev/shm"), "sem.*")) {
-            for (Path name : names) {
-                if (inodes.contains(inode(name))) {
-                    return Optional.of(semaphoreBlocker());
-                }
-            }
-            return Optional.empty();
-        } catch (IOException unknown) {
-            return Optional.of(semaphoreBlocker());
-        }
-    }
-
-    private static long inode(Path file) {
-        try {
-            return (Long) Files.getAttribute(file, "unix:ino", LinkOption.NOFOLLOW_LINKS);
-        } catch (IOException deleted) {
-            return 0;
+        try (PinnedFile directory = PinnedFile.find("/proc/" + pid + "/root/dev/shm")) {
+            boolean isUnnamed = directory
+                    .list(Integer.MAX_VALUE)
+                    .filter(names -> names.stream()
+                            .filter(name -> name.startsWith("sem."))
+                            .flatMap(name -> FileStatus.of(RUNTIME, directory.path() + "/" + name).stream())
+                            .noneMatch(status -> inodes.contains(status.inode())))
+                    .isPresent();
+            return isUnnamed ? Optional.empty() : Optional.of(semaphoreBlocker());
         }
     }
 

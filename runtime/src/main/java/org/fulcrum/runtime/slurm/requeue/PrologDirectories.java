@@ -1,18 +1,21 @@
 package org.fulcrum.runtime.slurm.requeue;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
+import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
+
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.PinnedFile;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 
 /**
  * The directories that a moved job has in its private scratch directories, and that also exist on its node. A Prolog
@@ -20,14 +23,14 @@ import org.fulcrum.runtime.linux.agent.FileCalls;
  *
  * @param twins the node's directories, each with the job's version
  */
-record PrologDirectories(Map<Path, Path> twins) {
+record PrologDirectories(Map<String, String> twins) {
     private static final int MAX_DEPTH = 3;
     private static final int MAX_ENTRIES = 1_000;
 
     /** Compares the scratch directories of the node with their private versions. Follows no links. */
     static PrologDirectories of(Map<String, String> privateDirectories) {
-        Map<Path, Path> twins = new LinkedHashMap<>();
-        privateDirectories.forEach((shared, own) -> add(Path.of(shared), Path.of(own), 1, twins));
+        Map<String, String> twins = new LinkedHashMap<>();
+        privateDirectories.forEach((shared, own) -> add(shared, own, 1, twins));
         return new PrologDirectories(twins);
     }
 
@@ -42,12 +45,11 @@ record PrologDirectories(Map<Path, Path> twins) {
                 : _ -> false;
     }
 
-    private static void add(Path ofNode, Path ofJob, int depth, Map<Path, Path> twins) {
-        for (Path entry : entries(ofJob)) {
-            Path twin = ofNode.resolve(ofJob.relativize(entry));
-            if (twins.size() < MAX_ENTRIES
-                    && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
-                    && Files.isDirectory(twin, LinkOption.NOFOLLOW_LINKS)) {
+    private static void add(String ofNode, String ofJob, int depth, Map<String, String> twins) {
+        for (String name : namesIn(ofJob).orElse(List.of())) {
+            String entry = ofJob + "/" + name;
+            String twin = ofNode + "/" + name;
+            if (twins.size() < MAX_ENTRIES && isDirectory(entry) && isDirectory(twin)) {
                 twins.put(twin, entry);
                 if (depth < MAX_DEPTH) {
                     add(twin, entry, depth + 1, twins);
@@ -56,35 +58,31 @@ record PrologDirectories(Map<Path, Path> twins) {
         }
     }
 
-    private static List<Path> entries(Path directory) {
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.limit(MAX_ENTRIES).toList();
-        } catch (IOException | UncheckedIOException removed) {
-            return List.of();
+    private static boolean isDirectory(String path) {
+        return FileStatus.of(RUNTIME, path)
+                .filter(status -> status.type() == S_IFDIR)
+                .isPresent();
+    }
+
+    private static Optional<List<String>> namesIn(String path) {
+        try (PinnedFile directory = PinnedFile.findDirectory(RUNTIME, path)) {
+            return directory.list(MAX_ENTRIES);
         }
     }
 
     /** Returns the job's versions of the directories that the node no longer has. */
     List<String> removable() {
         return twins.entrySet().stream()
-                .filter(twin -> Files.notExists(twin.getKey(), LinkOption.NOFOLLOW_LINKS))
-                .map(twin -> twin.getValue().toString())
+                .filter(twin -> Files.notExists(ProcFs.file(twin.getKey()), LinkOption.NOFOLLOW_LINKS))
+                .map(Map.Entry::getValue)
                 .toList();
     }
 
     /** Returns the places of the private directories that have no entries. */
     static List<String> emptyOnes(Map<String, String> privateDirectories) {
         return privateDirectories.values().stream()
-                .filter(path -> isEmpty(Path.of(path)))
+                .filter(path -> namesIn(path).filter(List::isEmpty).isPresent())
                 .map(FileCalls::parent)
                 .toList();
-    }
-
-    private static boolean isEmpty(Path directory) {
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.findAny().isEmpty();
-        } catch (IOException | UncheckedIOException unreadable) {
-            return false;
-        }
     }
 }

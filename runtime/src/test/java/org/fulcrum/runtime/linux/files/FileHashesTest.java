@@ -1,11 +1,13 @@
 package org.fulcrum.runtime.linux.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import org.fulcrum.runtime.node.Await;
@@ -13,6 +15,7 @@ import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.FileIdentity.Match;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how two nodes find out whether they have the same file. Two directories represent the nodes. */
@@ -61,6 +64,33 @@ class FileHashesTest {
         assertEquals(Match.SAME, hashed(fileA).match(hashed(fileB)));
         Files.writeString(fileB, "abd");
         assertEquals(Match.DIFFERENT, hashed(fileA).match(hashed(fileB)));
+    }
+
+    /** Otherwise, a user could choose the hash of a library, or learn that of a secret file. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void fileNeverGetsTheHashOfAFileThatTakesItsPath(@TempDir Path directory) throws IOException {
+        for (int round = 0; round < 30; round++) {
+            Path first = Files.writeString(directory.resolve("first" + round), "abc");
+            Path second = Files.writeString(directory.resolve("second" + round), "abd");
+            Path last = Files.writeString(directory.resolve("last" + round), "last");
+            Path link = Files.createSymbolicLink(directory.resolve("link" + round), first);
+            hashes.requestHash(link.toString());
+            hashes.requestHash(last.toString());
+            for (int turn = 0; identity(last).hash().isEmpty(); turn++) {
+                Path next = Files.createSymbolicLink(directory.resolve("next"), turn % 2 == 0 ? second : first);
+                Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
+            }
+            assertEquals(HASH_OF_ABC, hashed(first).hash());
+            assertNotEquals(HASH_OF_ABC, hashed(second).hash());
+        }
+    }
+
+    @Test
+    void emptyFileHasAHash() throws IOException {
+        assertEquals(
+                "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
+                hashed(Files.writeString(fileA, "")).hash());
     }
 
     @Test
