@@ -14,9 +14,10 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -46,6 +47,9 @@ public final class SharingProof implements Sharing {
 
         /** Returns whether the job's user finds a file there. */
         boolean findsFile(String path);
+
+        /** Returns the result of {@link FileStatus#mountOf} there. A node of release 0.4 always reports 0. */
+        long mountOf(String directory);
     }
 
     public SharingProof(SystemCalls agent, Peer peer) {
@@ -110,22 +114,25 @@ public final class SharingProof implements Sharing {
         return outer == Level.NONE ? probeIn(path) : outer;
     }
 
-    /** Searches the parents on the same file system. Returns the directory itself if none is suitable. */
+    /**
+     * Searches the parents that are on the directory's mount, on both nodes. Only their proof also covers the
+     * directory. Returns the directory itself if none is suitable.
+     */
     private String outermostWritable(String directory) {
-        Optional<Long> device = deviceOf(directory);
-        String outermost = directory;
+        long mount = FileStatus.mountOf(agent, directory);
+        Deque<String> parents = new ArrayDeque<>();
         for (String path = FileCalls.parent(directory);
-                path.length() > 1 && deviceOf(path).equals(device);
+                path.length() > 1 && FileStatus.mountOf(agent, path) == mount;
                 path = FileCalls.parent(path)) {
             if (!watched.contains(path) && agent.call(Nr.ACCESS, path, W_OK) == 0) {
-                outermost = path;
+                parents.addFirst(path);
             }
         }
-        return outermost;
-    }
-
-    private Optional<Long> deviceOf(String directory) {
-        return FileStatus.of(agent, directory + "/.").map(FileStatus::device);
+        long peerMount = parents.isEmpty() ? 0 : peer.mountOf(directory);
+        return parents.stream()
+                .filter(parent -> peerMount != 0 && peer.mountOf(parent) == peerMount)
+                .findFirst()
+                .orElse(directory);
     }
 
     private Level probeIn(String directory) {

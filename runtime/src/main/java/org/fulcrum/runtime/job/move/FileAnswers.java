@@ -47,7 +47,9 @@ public final class FileAnswers implements AutoCloseable {
             case JobMessage.FindLock lock ->
                 new JobMessage.Found(SharingProof.findsLock(agent(), lock.path(), lock.offset()));
             case JobMessage.FindFile file ->
-                new JobMessage.Found(FileStatus.fromServer(agent(), file.path()).isPresent());
+                new JobMessage.Found(
+                        FileStatus.fromServer(agent(), file.path()).isPresent(),
+                        FileStatus.mountOf(agent(), file.path()));
             case JobMessage.FindRoom room ->
                 new JobMessage.Rooms(room.directories().stream()
                         .filter(context.home().scratchDirectories()::contains)

@@ -69,8 +69,17 @@ public sealed interface JobMessage {
     /** One result per directory that the sender has as a scratch directory. */
     record Rooms(List<FileCalls.Room> rooms) implements JobMessage {}
 
-    /** The answer to {@link FindLock} and {@link FindFile}. */
-    record Found(boolean seen) implements JobMessage {}
+    /**
+     * The answer to {@link FindLock} and {@link FindFile}.
+     *
+     * @param mount the sender's id for the mount of a directory that {@link FindFile} has named; else 0, as from
+     *     release 0.4
+     */
+    record Found(boolean seen, long mount) implements JobMessage {
+        Found(boolean seen) {
+            this(seen, 0);
+        }
+    }
 
     /** Asks whether the receiver has equal files. The answer is {@link Compared}. */
     record Compare(List<FileIdentity> files) implements JobMessage {}

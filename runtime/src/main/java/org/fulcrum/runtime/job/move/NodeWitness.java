@@ -8,17 +8,22 @@ import org.fulcrum.runtime.job.examination.SharingProof;
 record NodeWitness(JobLink link) implements SharingProof.Peer {
     @Override
     public boolean findsLock(String path, long offset) {
-        return finds(new JobMessage.FindLock(path, offset));
+        return ask(new JobMessage.FindLock(path, offset)).seen();
     }
 
     @Override
     public boolean findsFile(String path) {
-        return finds(new JobMessage.FindFile(path));
+        return ask(new JobMessage.FindFile(path)).seen();
     }
 
-    private boolean finds(JobMessage question) {
+    @Override
+    public long mountOf(String directory) {
+        return ask(new JobMessage.FindFile(directory)).mount();
+    }
+
+    private JobMessage.Found ask(JobMessage question) {
         try {
-            return link.ask(question, JobMessage.Found.class).seen();
+            return link.ask(question, JobMessage.Found.class);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
