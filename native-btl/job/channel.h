@@ -19,7 +19,7 @@
 
 /*
  * frame                 from    sequence                      payload
- * FIND_LOCK             caller  offset                        path; succeeds if exactly this byte is locked
+ * FIND_LOCK             caller  offset, or its negation       path; succeeds if exactly this byte is locked (has_lock)
  * DIRECTORY             caller                                working directory
  * PROGRAM               caller  owner                         path; succeeds if it is executable and has this owner
  * REOPEN                caller  (open flags << 32) + stream   path

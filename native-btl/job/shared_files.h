@@ -12,10 +12,13 @@
 /* Returns true if the peer finds the file of a descriptor under this path. */
 bool is_shared_file(int fd, const char *path);
 
-/* Returns true if a path leads to the same directory for the peer. */
+/* Returns true if an absolute path leads to the same directory for the peer, which must have entered it. */
 bool is_shared_directory(const char *path);
 
-/* The peer's part: returns true if a file has a read lock on exactly this byte. Returns false with errno. */
-bool has_lock(const char *path, int64_t offset);
+/*
+ * The peer's part: returns true if a file has a lock on exactly the byte with this number. Returns false with errno.
+ * A negated number also requires that the file is on the mount of the working directory. Release 0.4 finds no such lock.
+ */
+bool has_lock(const char *path, int64_t number);
 
 #endif

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 class BestHomeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String RUN = "fulcrum run --home best --";
+    private static final String AS_USER = "setpriv --reuid=65534 --regid=65534 --clear-groups ";
 
     private final Lab lab = Lab.up("t-best-home", 3, Map.of(), List.of("n3: run.home=best", "n3: run.accept=users"));
     private final Path shared = lab.stateDirectory().resolve("shared files");
@@ -201,6 +202,26 @@ class BestHomeTest {
         assertStartsHere("unshare --map-root-user $RUN hostname", "user namespace");
         assertEquals(127, lab.exec("n1", command("$RUN no-such-program")).status());
         assertEquals(2, lab.exec("n1", "fulcrum", "run", "--home", "n2", "true").status());
+    }
+
+    /** The user cannot read the directory. So, as on NFS, a lock on the directory proves nothing, and a file must. */
+    @Test
+    void proofOfTheWorkingDirectoryCreatesNoFileInIt() {
+        assertEquals(
+                "n2\n7",
+                output("mkdir -m 333 quiet; cd quiet; touch -d @7 .; " + AS_USER + "$RUN hostname; stat -c %Y ."));
+    }
+
+    @Test
+    void proofOfAParentDoesNotCoverAMountOfTheOtherNode() {
+        assertEquals("", output("mkdir -m 333 covered other"));
+        lab.exec("n2", "mount", "--bind", shared + "/other", shared + "/covered")
+                .requireSuccess();
+        assertStartsHere("cd covered; " + AS_USER + "$RUN hostname", "covered is not the same directory on n2");
+        lab.exec("n2", "umount", shared + "/covered").requireSuccess();
+        lab.exec("n2", "mount", "--bind", shared + "/covered", shared + "/covered")
+                .requireSuccess();
+        assertEquals("n2", output("cd covered; " + AS_USER + "$RUN hostname"));
     }
 
     private void assertStartsHere(String script, String reason) {
