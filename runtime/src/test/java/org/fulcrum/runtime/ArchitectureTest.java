@@ -11,6 +11,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Executors;
@@ -148,6 +149,13 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("com.sun.jna..")
             .because("all other code makes its system calls through Kernel and NativeMemory");
+
+    @ArchTest
+    static final ArchRule ROOT_USES_ONLY_TRUSTED_PATHS = classes()
+            .that()
+            .resideInAPackage(RUNTIME + ".")
+            .should(new TrustedPaths(Path.of("src/main/java"), TrustedPaths.read(TrustedPaths.LIST)))
+            .because("a path that a user can influence needs a UserAgent or a PinnedFile");
 
     @ArchTest
     static final ArchRule ONLY_CLUSTER_USES_JGROUPS_AND_KRYO = noClasses()
