@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("lab")
 @Tag("runtime.home")
 @Tag("runtime.linux")
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReplacedPathsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -48,7 +48,6 @@ class ReplacedPathsTest {
                 chmod 777 .; (umask 077; echo 'Secret: of root' >secret)
                 cat >program.py <<'END'
                 import os, time
-                os.system("mount -t tmpfs own /proc; mkdir /proc/1; echo 'Name: own' >/proc/1/status")
                 status = os.open("/proc/1/status", os.O_RDONLY)
                 os.system("mount -t tmpfs own /proc; mkdir /proc/1; ln -s $PWD/secret /proc/1/status")
                 open("ready", "w").close()
@@ -57,7 +56,7 @@ class ReplacedPathsTest {
                 os.rename("new", "text")
                 time.sleep(1000)
                 END
-                $START setpriv --reuid=65534 --regid=65534 --clear-groups unshare -rmpf /usr/bin/python3 program.py""");
+                $START setpriv --reuid=65534 --regid=65534 --clear-groups unshare -rpf --mount-proc /usr/bin/python3 program.py""");
         int pid = Integer.parseInt(shell("pgrep -fx '/usr/bin/python3 program.py'"));
         try {
             Waits.until(
@@ -66,7 +65,8 @@ class ReplacedPathsTest {
             Files.createFile(file("own-proc", "go"));
             Waits.until("the program has read", TIMEOUT, () -> Files.exists(file("own-proc", "text")));
 
-            assertEquals("Name: own\n", Files.readString(file("own-proc", "text")));
+            String text = Files.readString(file("own-proc", "text"));
+            assertTrue(text.startsWith("Name:\tpython3\n"), text);
         } finally {
             shell("kill -KILL " + pid);
         }
@@ -97,6 +97,25 @@ class ReplacedPathsTest {
             assertTrue(shell("cat /proc/" + pid + "/maps").contains(path), "the file is not mapped again");
         } finally {
             shell("kill -KILL " + pid + "; while umount --lazy " + directory + "; do :; done");
+        }
+    }
+
+    /** The daemon searches /dev/shm for the names of semaphores. */
+    @Test
+    void preflightDoesNotOpenAPipeInPlaceOfADirectory() {
+        int pid = start("semaphore", """
+                $START unshare -m /usr/bin/python3 -c '
+                import multiprocessing, os, time
+                semaphore = multiprocessing.get_context("fork").Semaphore()
+                os.system("mount -t tmpfs own /dev; mkfifo /dev/shm")
+                open("ready", "w").close()
+                time.sleep(1000)'""");
+        try {
+            String answer = home.migrate(pid, "n2").toString();
+
+            assertTrue(answer.contains("shares semaphores"), answer);
+        } finally {
+            shell("kill -KILL " + pid);
         }
     }
 
