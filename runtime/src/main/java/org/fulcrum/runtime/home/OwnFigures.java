@@ -9,8 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.platform.ProcSelfFiles;
 
 /**
@@ -41,6 +44,8 @@ final class OwnFigures {
             "voluntary_ctxt_switches",
             "nonvoluntary_ctxt_switches");
 
+    private static final Pattern STAT_START = Pattern.compile("\\d+ \\(");
+    private static final Pattern STATUS_START = Pattern.compile("Name:\t");
     private static final int PART_BYTES = 4096;
 
     /** Enough for the status of a process with the max number of groups. */
@@ -58,15 +63,18 @@ final class OwnFigures {
     static byte[] contents(String path, int fd, byte[] body) {
         String text = new String(body, StandardCharsets.ISO_8859_1);
         String whole = switch (ProcSelfFiles.name(path)) {
-            case "stat" -> stat(text, read(fd));
-            case "status" -> status(text, read(fd));
+            case "stat" -> stat(text, read(fd, STAT_START));
+            case "status" -> status(text, read(fd, STATUS_START));
             default -> text;
         };
         return whole.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Does not use the path. A program with its own mounts could make that path lead to any file of root. */
-    private static String read(int fd) {
+    /**
+     * A program with its own mounts can make the path lead to any file of root, so only its descriptor is used. That
+     * descriptor can still be another file of /proc, which shows more to root. So the text must have the right start.
+     */
+    private static String read(int fd, Pattern start) {
         StringBuilder text = new StringBuilder();
         ByteBuffer part = struct(PART_BYTES);
         int bytes;
@@ -74,6 +82,9 @@ final class OwnFigures {
             bytes = RUNTIME.require("reading a file of /proc", Nr.PREAD64, fd, part, PART_BYTES, text.length());
             text.append(new String(head(part, bytes), StandardCharsets.ISO_8859_1));
         } while (bytes == PART_BYTES && text.length() < MAX_BYTES);
+        if (!start.matcher(text).lookingAt()) {
+            throw new KernelException("reading a file that is mounted on a file of /proc", Errno.EACCES);
+        }
         return text.toString();
     }
 

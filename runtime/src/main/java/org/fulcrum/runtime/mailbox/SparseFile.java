@@ -27,14 +27,8 @@ final class SparseFile {
     static void empty(Path file) throws IOException {
         try (PinnedFile opened = MailboxFile.open(file)) {
             int fd = opened.fd();
-            long result = fd < 0
-                    ? fd
-                    : Kernel.call(
-                            Nr.FALLOCATE,
-                            fd,
-                            PUNCH_HOLE_KEEP_SIZE,
-                            0,
-                            FileStatus.of(fd).size());
+            long bytes = opened.status().map(FileStatus::size).orElse(0L);
+            long result = fd < 0 ? fd : Kernel.call(Nr.FALLOCATE, fd, PUNCH_HOLE_KEEP_SIZE, 0, bytes);
             if (Kernel.failed(result)) {
                 throw new IOException("cannot free the memory of " + file + ": errno " + -result);
             }

@@ -1,7 +1,13 @@
 package org.fulcrum.runtime.home;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.nio.charset.StandardCharsets;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.sys.Descriptors;
+import org.fulcrum.runtime.linux.sys.KernelException;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +22,19 @@ class OwnFiguresTest {
         assertEquals(
                 "70 (a (b) c) R 12 13 14 1025 15 4 900 0 6 0 50 2 7 8 25 5 3 0 4711 2000000 300 99\n",
                 OwnFigures.stat(body, home));
+    }
+
+    /** The stat of another process shows its addresses only to root. */
+    @Test
+    void otherFileUnderThePathOfTheStatusIsRefused() {
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int stat = pool.add(Descriptors.openForReading("/proc/self/stat"));
+            byte[] body = "Threads:\t2\n".getBytes(StandardCharsets.US_ASCII);
+
+            KernelException refusal =
+                    assertThrows(KernelException.class, () -> OwnFigures.contents("/proc/7/status", stat, body));
+            assertEquals(Errno.EACCES, refusal.errno());
+        }
     }
 
     @Test
