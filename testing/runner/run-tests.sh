@@ -134,7 +134,8 @@ run_tests() { # ARGUMENTS…
   run_maven verify -Plab,window --fail-at-end -Dmaven.test.failure.ignore=true -Dspotless.check.skip=true \
     -Ddisplay.prefix="$display_prefix" -Dfulcrum.test.times="$logs/class-times.txt" ${all_tests:+-Dfulcrum.test.all=true} \
     ${seed:+"-Dfulcrum.test.seed=$seed"} "${maven_options[@]}" 2>&1 | tee "$logs/test.log" |
-    { grep --line-buffered -E "Building Fulcrum|Tests run:.* in |BUILD|^fulcrum: warning|$error_lines" || true; } || status=1
+    { grep --line-buffered -E "Building Fulcrum|Tests run:.* in |BUILD|^fulcrum: warning|$error_lines" || true; } |
+    sed -u 's/^\[WARNING] Tests run: /[SKIPPED] Tests run: /' || status=1
   # Each module accepts a name that matches none of its tests, so Maven does not notice a misspelt name.
   if [ "$status" -eq 0 ] && [ ! -s "$logs/class-times.txt" ]; then die 2 'no test matches the selection'; fi
   if ! wait "$format_check"; then

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the script that hides the programs which a fresh machine lacks. */
 @Tag("lab")
+@Tag("testing.runner")
 class ListedProgramsTest {
     private static final String PROBE =
             "for name in awk cc patch pasta sed sqlite3; do command -v $name; done; echo | awk 1 && exit 7";
