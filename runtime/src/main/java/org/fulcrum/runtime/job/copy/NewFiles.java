@@ -110,6 +110,9 @@ public final class NewFiles implements AutoCloseable {
             Integer complete = staged.files().get(files.size());
             files.add(pool.add(complete == null ? find(file, reader) : adopt(file, complete)));
         }
+        if (!image.containers().isEmpty()) { // a sandbox directory is recognized by the times of its files
+            scratch.setFileTimes(created);
+        }
         containers.begin(holdings);
         for (Container container : image.containers()) {
             enter(container, reader);

@@ -78,6 +78,11 @@ public record ScratchWriter(UserAgent agent) {
         return true;
     }
 
+    /** Sets the times of the regular files before {@link #finishAll}, whose permissions may forbid opening them. */
+    public void setFileTimes(List<ScratchEntry> entries) {
+        entries.stream().filter(ScratchEntry::hasContent).forEach(entry -> setTime(entry, entry.path()));
+    }
+
     /** Finishes the entries of {@link #createAll(List, Contents)}. */
     public void finishAll(List<ScratchEntry> entries) {
         entries.reversed().stream().filter(entry -> !entry.isHardLink()).forEach(entry -> finish(entry, entry.path()));
