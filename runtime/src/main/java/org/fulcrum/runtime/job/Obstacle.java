@@ -14,6 +14,7 @@ public enum Obstacle {
     HOST_NAME,
     KEYS,
     LOCAL_FILE,
+    LOCK,
     MAPPING,
     MEMORY,
     NETWORK,

@@ -8,6 +8,7 @@ import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.ContainerImage;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.job.ipc.SystemVObjects;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -49,6 +50,13 @@ public record Examination(
                                 : files.get(file.index()).isCopied())
                         .mapToLong(file -> file.status().usedBytes())
                         .sum();
+    }
+
+    /** Returns whether the job has locks that processes on other nodes could take during a move. */
+    public boolean hasSharedLocks() {
+        return inventory.files().stream()
+                .anyMatch(file ->
+                        file.has(UsedFile.Use.LOCKED) && files.get(file.index()).isShared());
     }
 
     /** Returns the containers as the image describes them. */

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.core.residency.PauseState;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -28,12 +29,14 @@ public final class Handover {
     private final JobContext context;
     private final MoveRecords records;
     private final FrozenCopy copy;
+    private final CopyPause pause;
     private final Consumer<MoveRecord> onEnd;
     private final Set<ProcessId> claimed = ConcurrentHashMap.newKeySet();
     private final Queue<Map.Entry<ProcessId, HostLink>> hostLinks = new ConcurrentLinkedQueue<>();
     private volatile MoveRecord record;
     private volatile boolean attended;
     private volatile boolean ended;
+    private volatile boolean isPaused;
     private volatile Optional<String> doubt = Optional.empty();
     private boolean hasLocks = true;
     private String loggedDoubt = "";
@@ -43,13 +46,15 @@ public final class Handover {
      *
      * @param attended whether the move's own thread still works with the copy
      */
-    Handover(JobContext context, MoveRecords records, MoveRecord record, boolean attended, Consumer<MoveRecord> onEnd) {
+    Handover(JobContext context, MoveRecords records, MoveRecord record, boolean attended, Consumer<MoveRecord> onEnd)
+            throws IOException {
         this.context = context;
         this.records = records;
         this.record = record;
         this.attended = attended;
         this.onEnd = onEnd;
         copy = context.copyOf(record);
+        pause = new CopyPause(context, record.job(), copy);
     }
 
     public MoveRecord record() {
@@ -58,6 +63,15 @@ public final class Handover {
 
     public FrozenCopy copy() {
         return copy;
+    }
+
+    CopyPause pause() {
+        return pause;
+    }
+
+    /** Returns whether the job has this copy, which only waits until other parts have their file locks again. */
+    public boolean isPaused() {
+        return isPaused;
     }
 
     public boolean isAttended() {
@@ -187,9 +201,24 @@ public final class Handover {
             copy.setLocks(record.copy().locks(), false);
             hasLocks = false;
         } else if (next.isFinal() && !ended) {
-            new MoveOutcome(context, records, record, copy).carryOut();
+            MoveOutcome outcome = new MoveOutcome(context, records, record, copy);
+            if (!isPaused) {
+                outcome.carryOut();
+            }
+            if (next.runs()) {
+                if (!pause.checkAndEnter(PauseState.Stage.RUNNING)
+                        && record.firstProcess().isAlive()) {
+                    pause.noteFrozen(false);
+                    isPaused = true;
+                    return;
+                }
+                outcome.resume();
+            }
             copy.delete();
             closeHostLinks();
+            if (isPaused && record.isCheckpoint()) {
+                records.remove(record.moveId());
+            }
             ended = true;
             onEnd.accept(record);
         }

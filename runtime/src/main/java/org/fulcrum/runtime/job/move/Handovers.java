@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.residency.JobHandover;
@@ -27,6 +28,7 @@ public final class Handovers {
     private final MoveRecords records;
     private final Consumer<MoveRecord> onEnd;
     private final Map<String, Handover> byMove = new ConcurrentHashMap<>();
+    private final Map<String, Thread> askersByJob = new ConcurrentHashMap<>();
 
     public Handovers(JobContext context, MoveRecords records, Consumer<MoveRecord> onEnd) {
         this.context = context;
@@ -61,19 +63,29 @@ public final class Handovers {
 
     /** Stores the first record of a move. The caller must call {@link #finish} in the end. */
     Handover begin(MoveRecord record) throws IOException {
+        // A job can come back before this node has dropped its old copy.
+        return begin(record, END_TIMEOUT)
+                .orElseThrow(() -> new IOException("another move of the job has not ended on " + context.self()));
+    }
+
+    /** Like {@link #begin(MoveRecord)}, but returns empty at once if another move has not ended. */
+    Optional<Handover> beginNow(MoveRecord record) throws IOException {
+        return begin(record, Duration.ZERO);
+    }
+
+    private Optional<Handover> begin(MoveRecord record, Duration timeout) throws IOException {
         Handover handover = new Handover(context, records, record, true, this::end);
         synchronized (this) {
-            // A job can come back before this node has dropped its old copy.
-            if (betweenMoves(record.job().id(), END_TIMEOUT, () -> true).isEmpty()
+            if (!awaitAbsence(record.job().id(), timeout, _ -> true)
                     || records.get(record.moveId()).isPresent()) {
-                throw new IOException("another move of the job has not ended on " + context.self());
+                return Optional.empty();
             }
             add(handover);
         }
         try {
             records.store(record);
             RecordFiles.createPrivate(handover.copy().directory());
-            return handover;
+            return Optional.of(handover);
         } catch (IOException | RuntimeException e) {
             end(record);
             throw new IOException(context.self() + " cannot record the move: " + e.getMessage(), e);
@@ -90,6 +102,7 @@ public final class Handovers {
                 .setCopy(
                         jobId,
                         ofJob(jobId)
+                                .filter(handover -> !handover.isPaused())
                                 .map(Handover::record)
                                 .filter(record -> !record.isCheckpoint())
                                 .map(MoveRecord::job));
@@ -121,9 +134,13 @@ public final class Handovers {
     }
 
     private void askUntilEnded(Handover handover) {
-        while (!handover.continueAlone()) {
+        String jobId = handover.record().job().id();
+        askersByJob.put(jobId, Thread.currentThread());
+        for (notePause(handover); !handover.continueAlone(); notePause(handover)) {
             try {
-                handover.exchange();
+                if (!handover.isPaused()) {
+                    handover.exchange();
+                }
             } catch (IOException | RuntimeException e) {
                 handover.noteDoubt(
                         handover.record().image().isEmpty()
@@ -132,6 +149,27 @@ public final class Handovers {
             }
             LockSupport.parkNanos(RETRY_NANOS);
         }
+        askersByJob.remove(jobId, Thread.currentThread());
+    }
+
+    private synchronized void notePause(Handover handover) {
+        if (handover.isPaused()) {
+            reportCopy(handover.record().job().id());
+            notifyAll();
+        }
+    }
+
+    /** Lets a paused part check at once whether it may resume. */
+    public void wake(String jobId) {
+        ofJob(jobId).filter(Handover::isPaused).ifPresent(_ -> LockSupport.unpark(askersByJob.get(jobId)));
+    }
+
+    /** Waits at most 10 s while a job is frozen for a checkpoint or for another part. Returns whether it runs. */
+    public boolean awaitResume(String jobId) {
+        return awaitAbsence(
+                jobId,
+                END_TIMEOUT,
+                handover -> handover.isPaused() || handover.record().isCheckpoint());
     }
 
     /** Waits for the end of a move whose own thread has finished. */
@@ -166,16 +204,26 @@ public final class Handovers {
                 .findFirst();
     }
 
-    /** Does short work while no move of a job can begin. Returns empty if a move has not ended within the timeout. */
+    /**
+     * Does short work while no move of a job can begin. Returns empty if a move has not ended within the timeout. The
+     * move of a paused copy counts as ended.
+     */
     public synchronized <T> Optional<T> betweenMoves(String jobId, Duration timeout, Supplier<T> work) {
+        return awaitAbsence(jobId, timeout, handover -> !handover.isPaused())
+                ? Optional.of(work.get())
+                : Optional.empty();
+    }
+
+    /** Returns whether the job has no move of a kind, at the latest after the timeout. */
+    private synchronized boolean awaitAbsence(String jobId, Duration timeout, Predicate<Handover> kind) {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
-            while (ofJob(jobId).isPresent() && deadline - System.nanoTime() > 0) {
+            while (ofJob(jobId).filter(kind).isPresent() && deadline - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return ofJob(jobId).isPresent() ? Optional.empty() : Optional.of(work.get());
+        return ofJob(jobId).filter(kind).isEmpty();
     }
 }

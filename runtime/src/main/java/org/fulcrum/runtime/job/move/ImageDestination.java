@@ -57,6 +57,7 @@ abstract class ImageDestination implements JobDestination {
     private Reservation.Cpu cpu = new Reservation.Cpu(List.of(), List.of(), false);
     private @Nullable Draft draft;
     private long memoryBytes;
+    private boolean hasLocks;
     private List<Reason> restartWarnings = List.of();
 
     /** An image that is being written. {@code ofJob} sees the mounts of the job. */
@@ -196,6 +197,7 @@ abstract class ImageDestination implements JobDestination {
                 .toList();
         writer.writeRecord(FileVersions.ENTRY, NumberedCodec.encode(FileVersions.of(draft().ofJob, watched)));
         memoryBytes = job.memoryBytes() + job.examination().fileBytes(true);
+        hasLocks = stored.hasPeers() && !staysOnNode() && job.examination().hasSharedLocks();
         restartWarnings = job.examination().reasons().stream()
                 .filter(reason -> staysOnNode() && OF_FILES.contains(reason.code()))
                 .limit(MAX_RESTART_WARNINGS)
@@ -228,7 +230,8 @@ abstract class ImageDestination implements JobDestination {
                 checkpoint,
                 pageFiles,
                 restartWarnings.stream().map(Reason::text).toList(),
-                List.of());
+                List.of(),
+                hasLocks);
     }
 
     @Override

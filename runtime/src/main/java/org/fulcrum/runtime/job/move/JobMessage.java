@@ -5,6 +5,7 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.core.residency.LockRelease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.job.PartRoute;
@@ -240,6 +241,22 @@ public sealed interface JobMessage {
 
     /** Replaces any message of a common checkpoint or restart, and ends it for all parts. */
     record PartRefused(Reason blocker) implements JobMessage {}
+
+    /**
+     * Asks the part with an id not to run while another part has released its file locks. The answer is
+     * {@link PauseAnswer}. Since release 0.5.
+     *
+     * @param isTrial whether the sender only asks if a pause will be possible
+     */
+    record Pause(String jobId, LockRelease release, boolean isTrial) implements JobMessage {}
+
+    /** The answer to {@link Pause}. */
+    record PauseAnswer(PartPauses.Answer answer) implements JobMessage {}
+
+    /**
+     * Asks for the receiver's state of a move, and changes nothing. The answer is {@link Report}. Since release 0.5.
+     */
+    record FindMove(String moveId) implements JobMessage {}
 
     /** A step has succeeded. */
     record Done() implements JobMessage {}

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.core.residency.PauseState;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobParticipant;
@@ -78,6 +79,9 @@ public final class JobMove {
         if (!blockers.isEmpty()) {
             return new MoveResult.Refused(blockers);
         }
+        if (releasesLocks(preflight.hasSharedLocks())) {
+            new PartPauses(context, handovers).requirePossible(job, destination);
+        }
         Handover handover = handovers.begin(firstRecord());
         MoveResult failure = attempt(handover);
         JobHandover end = handovers.awaitEnd(handover);
@@ -93,6 +97,10 @@ public final class JobMove {
         MoveCost cost = progress.cost();
         return new MoveResult.Moved(new MoveCost(
                 cost.from(), cost.to(), cost.bytes() + fileBytes, cost.totalMillis(), cost.frozenMillis()));
+    }
+
+    private boolean releasesLocks(boolean hasSharedLocks) {
+        return hasSharedLocks && job.hasPeers() && !destination.staysOnNode();
     }
 
     /** Returns the entries that the image has from the node's own scratch directories. */
@@ -167,16 +175,36 @@ public final class JobMove {
                         FrozenJob.capture(preflight.agent(), found, freeze.members(), destination.headStart(found));
                 blockers = offer(members, frozen);
                 if (blockers.isEmpty()) {
-                    write(handover, frozen);
-                    nodeScratch = context.neighbours().sharesScratch(job) ? frozen.writtenScratch() : List.of();
-                    if (!destination.leavesJobAtHome()) {
-                        commit(handover, freeze, frozen);
-                    }
+                    handOver(handover, freeze, frozen);
                 }
                 return blockers;
             } finally {
                 preflight.release(found);
             }
+        }
+    }
+
+    private void handOver(Handover handover, JobFreeze freeze, FrozenJob frozen) throws IOException, MoveFailed {
+        if (!destination.staysOnNode()) {
+            handover.pause().noteFrozen(destination.isStorage());
+        }
+        try {
+            write(handover, frozen);
+            nodeScratch = context.neighbours().sharesScratch(job) ? frozen.writtenScratch() : List.of();
+            if (!destination.leavesJobAtHome()) {
+                preflight.options().beforeCommit().run();
+                new PartPauses(context, handovers)
+                        .prepareCommit(
+                                handover,
+                                destination,
+                                releasesLocks(frozen.examination().hasSharedLocks()));
+                commit(handover, freeze, frozen);
+            }
+        } catch (IOException | MoveFailed | RuntimeException | Error e) {
+            if (!handover.pause().enter(PauseState.Stage.RUNNING)) { // another part relies on this freeze
+                freeze.leaveWaiting();
+            }
+            throw e;
         }
     }
 

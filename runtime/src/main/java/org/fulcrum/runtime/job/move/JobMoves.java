@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.move;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ public interface JobMoves extends JobTransport {
      * @param cause why the job moves
      * @param forbidden the kinds of warnings that prevent the move
      * @param resetsConnections whether a person has allowed the reset of all outside connections
+     * @param beforeCommit runs while the job is frozen, and the destination has its image
      */
     record Options(
             boolean nohup,
@@ -39,7 +41,19 @@ public interface JobMoves extends JobTransport {
             MoveTiming timing,
             MoveCause cause,
             Set<Obstacle> forbidden,
-            boolean resetsConnections) {
+            boolean resetsConnections,
+            FrozenStep beforeCommit) {
+        /** Creates options without a step of the caller. */
+        public Options(
+                boolean nohup,
+                boolean allowsCpuMismatch,
+                MoveTiming timing,
+                MoveCause cause,
+                Set<Obstacle> forbidden,
+                boolean resetsConnections) {
+            this(nohup, allowsCpuMismatch, timing, cause, forbidden, resetsConnections, FrozenStep.NONE);
+        }
+
         /** Creates options that forbid no kind of warning. */
         public Options(boolean nohup, boolean allowsCpuMismatch, MoveTiming timing, MoveCause cause) {
             this(nohup, allowsCpuMismatch, timing, cause, Set.of(), false);
@@ -47,7 +61,12 @@ public interface JobMoves extends JobTransport {
 
         /** Returns these options with the value of {@code --reset-connections}. */
         public Options withResets(boolean isAllowed) {
-            return new Options(nohup, allowsCpuMismatch, timing, cause, forbidden, isAllowed);
+            return new Options(nohup, allowsCpuMismatch, timing, cause, forbidden, isAllowed, beforeCommit);
+        }
+
+        /** Returns these options with a step of the caller. */
+        public Options with(FrozenStep step) {
+            return new Options(nohup, allowsCpuMismatch, timing, cause, forbidden, resetsConnections, step);
         }
 
         ResetRules.Occasion resetOccasion() {
@@ -77,6 +96,15 @@ public interface JobMoves extends JobTransport {
                     .filter(finding -> finding.severity() == Reason.Severity.BLOCKER)
                     .toList();
         }
+    }
+
+    /** Work of the caller of a move. If it fails, the job stays. */
+    interface FrozenStep {
+        /** Does nothing. */
+        FrozenStep NONE = () -> {};
+
+        /** Does the work. */
+        void run() throws IOException;
     }
 
     /**

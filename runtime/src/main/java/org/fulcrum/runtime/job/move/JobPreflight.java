@@ -70,6 +70,7 @@ public final class JobPreflight implements AutoCloseable {
     private final WatchedThread thread;
     private final QuietMoment quietMoment = new QuietMoment();
     private long largeFileBytes;
+    private boolean hasSharedLocks;
     private MemoryNeed sharing = new MemoryNeed(Set.of(), 0, 0);
 
     /** Starts the agents. Without a destination, all files outside the scratch directories count as shared. */
@@ -200,6 +201,7 @@ public final class JobPreflight implements AutoCloseable {
                 quietMoment.follow(result.inventory());
                 bytes += result.fileBytes(false);
                 entries = result.scratch().size();
+                hasSharedLocks = result.hasSharedLocks();
                 largeFileBytes = SharedCopies.largeFiles(result).stream()
                                 .mapToLong(file -> file.status().usedBytes())
                                 .sum()
@@ -260,6 +262,11 @@ public final class JobPreflight implements AutoCloseable {
     /** Returns the size of the files that can be copied while the job runs, at the last {@link #verdict}. */
     long largeFileBytes() {
         return largeFileBytes;
+    }
+
+    /** Returns whether the job had locks on shared files at the last {@link #verdict}. */
+    boolean hasSharedLocks() {
+        return hasSharedLocks;
     }
 
     /** Returns the processes that must get their memory from their parents, and so cannot be copied while they run. */

@@ -199,6 +199,11 @@ public final class JobResume {
                 new NewCopy(context, records, root, handover, participants)
                         .build(reader, pages, pages::closeCopies, () -> {
                             peers.meet(record.moveId(), progress::requireWanted);
+                            if (label.job().hasPeers()
+                                    && label.parts().isEmpty()
+                                    && peers.leader().isEmpty()) {
+                                handover.pause().awaitStoredParts();
+                            }
                             beginCommit(progress);
                         });
             }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.TcpSockets;
@@ -25,16 +26,15 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
     private static final Logger LOG = LoggerFactory.getLogger(MoveOutcome.class);
     private static final int EXIT_TIMEOUT_MILLIS = 10_000;
 
+    /** Leaves a copy that must run frozen, until {@link #resume}. */
     void carryOut() throws IOException {
         switch (record.state()) {
             case KEPT -> {
                 dropNewPumps();
                 List<ProcessId> processes = copy.processes();
                 participants().run(each -> each.afterKept(processes));
-                copy.resume(context.deputies()::resume);
-                participants().run(JobParticipant::afterResume);
             }
-            case RUNNING -> run();
+            case RUNNING -> arrive();
             case LEFT -> leave();
             case DISCARDED -> {
                 dropNewPumps();
@@ -53,13 +53,22 @@ public record MoveOutcome(JobContext context, MoveRecords records, MoveRecord re
         context.pumps().drop(pump -> pump.moveId().equals(record.moveId()));
     }
 
-    private void run() throws IOException {
+    private void arrive() throws IOException {
         context.reached(JobFaultPoint.JOB_RUNNING);
         context.home().arrived(record.job());
         List<ProcessId> processes = copy.processes();
         participants().run(each -> each.afterArrival(processes));
+    }
+
+    void resume() throws IOException {
         copy.resume(context.deputies()::resume);
         participants().run(JobParticipant::afterResume);
+        if (record.state() == JobHandover.RUNNING) {
+            registerProcesses();
+        }
+    }
+
+    private void registerProcesses() {
         for (int pid : context.home().members(record.job())) {
             try {
                 ProcessKey unusedKey =

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.service;
 import java.io.IOException;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.barrier.CheckpointFollower;
 import org.fulcrum.runtime.job.move.FileAnswers;
 import org.fulcrum.runtime.job.move.Handovers;
@@ -13,6 +14,7 @@ import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.move.LateSignals;
 import org.fulcrum.runtime.job.move.MoveRecord;
 import org.fulcrum.runtime.job.move.MoveRecords;
+import org.fulcrum.runtime.job.move.PartPauses;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.log.Failures;
@@ -76,7 +78,15 @@ record JobPort(
             case JobMessage.Announce peer -> {
                 requireSender(link, Optional.of(peer.route().node()));
                 link.send(routes.answer(peer));
+                handovers.wake(peer.jobId());
             }
+            case JobMessage.Pause request -> {
+                requireSender(link, Optional.of(request.release().oldHome()));
+                link.send(new JobMessage.PauseAnswer(new PartPauses(context, handovers).answer(request)));
+            }
+            case JobMessage.FindMove(String moveId) ->
+                link.send(new JobMessage.Report(
+                        moveId, records.get(moveId).map(MoveRecord::state).orElse(JobHandover.UNKNOWN)));
             case JobMessage.GuardPart request -> CheckpointFollower.serve(context, link, request);
             case JobMessage.JoinCheckpoint request -> CheckpointFollower.serve(context, link, request);
             case JobMessage.RestartPart request -> storage.restartPart(link, request);

@@ -250,7 +250,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
         if (hasLeft
                 || handovers()
                         .ofJob(job.id())
-                        .filter(open -> !open.record().isCheckpoint())
+                        .filter(open -> !open.record().isCheckpoint() && !open.isPaused())
                         .isPresent()) {
             return Optional.of(moving(job));
         }
@@ -329,6 +329,12 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
         try (JobDestination destination = destination(job, node, options);
                 JobPreflight preflight = new JobPreflight(context(), job, options, Optional.of(destination))) {
             records.removeOld();
+            if (!handovers().awaitResume(job.id())) {
+                throw new JobRefused(
+                        Obstacle.BUSY,
+                        "job " + job.shownId()
+                                + " is paused until another part has its file locks again; try again later");
+            }
             result = new JobMove(context(), handovers(), job, destination, preflight, progress).perform(warnings);
         } catch (IOException | RuntimeException e) {
             result = new MoveResult.Refused(List.of(failure(job, e)));
@@ -356,7 +362,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
     @Override
     public List<OpenMove> openMoves() {
         return open().filter(handover ->
-                        handover.copy().exists() && !handover.record().isCheckpoint())
+                        handover.copy().exists() && !handover.record().isCheckpoint() && !handover.isPaused())
                 .map(handover ->
                         new OpenMove(handover.record().job(), handover.record().peer(), handover.doubt()))
                 .toList();
@@ -456,7 +462,8 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
         started.ifPresent(parts -> parts.shutdown().noteRuntimeStop());
         ShutdownSignals.endIfMachineStops(jobsByStub.keySet());
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
-        while (open().anyMatch(handover -> handover.doubt().isEmpty()) && System.nanoTime() - deadline < 0) {
+        while (open().anyMatch(handover -> handover.doubt().isEmpty() && !handover.isPaused())
+                && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
         started.ifPresent(parts -> parts.routes().close());

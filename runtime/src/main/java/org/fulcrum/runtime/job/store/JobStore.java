@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.input.file.TextFile;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.PinnedFile;
@@ -171,11 +172,20 @@ public final class JobStore {
      * @throws IOException if the directory cannot be read, or may not be mounted
      */
     public List<StoreEntry> list(String jobId) throws IOException {
+        return listWithPrefix(jobId.isEmpty() ? "j-" : jobId + "-");
+    }
+
+    /** Like {@link #list}, for all parts of the job to which a part belongs. */
+    public List<StoreEntry> listParts(Job part) throws IOException {
+        return listWithPrefix(Job.wholeId(part.id()));
+    }
+
+    private List<StoreEntry> listWithPrefix(String prefix) throws IOException {
         return withTimeout(progress -> {
             // NFS would answer from its cache for up to a minute, and so hide the jobs that other nodes have stored.
             Optional<FileStatus> unusedStatus = FileStatus.lookUp(RUNTIME, directory + "/.");
             requireMounted(progress);
-            List<StoreEntry> entries = readAll(jobId.isEmpty() ? "j-" : jobId + "-", progress);
+            List<StoreEntry> entries = readAll(prefix, progress);
             requireMounted(progress);
             return entries;
         });

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param pageFiles the files that have the rest of the image, oldest first
  * @param restartWarnings what the job misses or notices of its files after a restart; only for people
  * @param parts in a checkpoint of several parts, the labels of the further parts
+ * @param hasLocks whether a hibernated part has locks on shared files, so that no other part may run
  */
 public record StoredJob(
         @Numbered(1) Job job,
@@ -37,7 +38,8 @@ public record StoredJob(
         @Numbered(13) List<Checkpoint> checkpoint,
         @Numbered(14) List<PageFile> pageFiles,
         @Numbered(value = 15, optional = true) List<String> restartWarnings,
-        @Numbered(16) List<StoredJob> parts) {
+        @Numbered(16) List<StoredJob> parts,
+        @Numbered(value = 17, optional = true) boolean hasLocks) {
 
     /** A file with pages and copied files, which the images of several checkpoints can use. */
     public record PageFile(
@@ -94,7 +96,8 @@ public record StoredJob(
                 List.of(facts),
                 pageFiles,
                 restartWarnings,
-                parts.stream().map(part -> part.with(part.job.atNextHome())).toList());
+                parts.stream().map(part -> part.with(part.job.atNextHome())).toList(),
+                hasLocks);
     }
 
     /**
@@ -130,7 +133,8 @@ public record StoredJob(
                 checkpoint,
                 pageFiles,
                 restartWarnings,
-                further);
+                further,
+                hasLocks);
     }
 
     /** The {@link ProcessTerms} of the job. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
@@ -61,33 +62,49 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
         }
     }
 
-    /** The first part is the last one, so that its fate is the job's. If it stays, the holders resume the others. */
+    /**
+     * The first part is the last one, so that its fate is the job's. If it stays, the holders resume the others. A part
+     * with file locks hibernates only while the first part is frozen.
+     */
     private void storeAllParts(SlurmJob slurmJob) throws IOException, OperatorException {
         if (!state.job().hasPeers()) {
             state.setResult(state.moveTo(Job.STORAGE));
             return;
         }
+        MoveResult others = storeFurtherParts(slurmJob);
+        if (others.succeeded()) {
+            state.setResult(state.moveTo(Job.STORAGE).plus(others.withWarnings(List.of())));
+        } else if (others instanceof MoveResult.Refused(List<Reason> reasons)
+                && reasons.stream().allMatch(Obstacle.LOCK::causes)) {
+            state.setResult(state.moveTo(Job.STORAGE, () -> {
+                MoveResult again = storeFurtherParts(slurmJob);
+                if (!again.succeeded()) {
+                    throw new IOException(again.describe());
+                }
+            }));
+        } else {
+            state.setResult(others);
+        }
+    }
+
+    private MoveResult storeFurtherParts(SlurmJob slurmJob) throws IOException {
         try {
-            state.setResult(state.context()
+            MoveResult result = state.context()
                     .peers()
                     .askAll(
                             state.context().peers().nodesOf(slurmJob),
                             new JobRequest.StoreParts(
                                     state.job().slurmId(),
                                     state.options().cause(),
-                                    state.options().resetsConnections())));
+                                    state.options().resetsConnections()));
             // A node also reports success if its part has just died.
-            if (state.result().succeeded() && !state.context().images().hasAllFurtherParts(state.job())) {
+            if (result.succeeded() && !state.context().images().hasAllFurtherParts(state.job())) {
                 throw new IOException("a part of the job is neither running nor stored");
             }
+            result.warnings().forEach(state.warnings());
+            return result;
         } catch (OperatorException e) {
             throw new IOException(e.getMessage(), e);
-        }
-        if (state.result().succeeded()) {
-            MoveResult others = state.result();
-            others.warnings().forEach(state.warnings());
-            state.setResult(RequeueState.rolledBack("the handover was interrupted"));
-            state.setResult(state.moveTo(Job.STORAGE).plus(others.withWarnings(List.of())));
         }
     }
 

@@ -148,6 +148,11 @@ final class RequeueState {
         return context.ports().engine().move(job, target, options, warnings);
     }
 
+    /** Like {@link #moveTo(String)}, with a step before the commit. */
+    MoveResult moveTo(String target, JobMoves.FrozenStep step) throws OperatorException {
+        return context.ports().engine().move(job, target, options.with(step), warnings);
+    }
+
     /** Returns the result that the handover has if it ends now. */
     MoveResult result() {
         return result;

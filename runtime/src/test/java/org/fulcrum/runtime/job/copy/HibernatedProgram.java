@@ -165,7 +165,8 @@ final class HibernatedProgram implements AutoCloseable {
                     List.of(),
                     List.of(),
                     List.of(),
-                    List.of());
+                    List.of(),
+                    false);
         } finally {
             members.forEach(FrozenMember::leaveWaiting);
             members.forEach(member -> member.id().signal(SIGKILL));

@@ -70,7 +70,8 @@ final class VirtualStore {
                     checkpoint,
                     List.of(),
                     List.of(),
-                    List.of());
+                    List.of(),
+                    false);
         }
 
         StoreEntry entry() {

@@ -1,6 +1,7 @@
 package org.fulcrum.lab.mpi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -74,6 +75,101 @@ class PartFaultsTest {
 
             assertEquals(List.of("n1", home), job.homes());
             job.assertStreamIsWhole();
+        }
+    }
+
+    private PartsJob startCounter(String script) throws IOException {
+        PartsJob job = new PartsJob(lab, "n4", "--nodes n1,n2", script);
+        job.awaitFile("ready");
+        return job;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JOB_SENT, n2", "JOB_HANDED_OVER, n2", "JOB_RUNNING, n3"})
+    void lockSurvivesTheDeathOfARuntime(JobFaultPoint point, String failing) throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, failing);
+        try (PartsJob job = startCounter(LockedCounter.withLocksInBothParts())) {
+            runtime.setFaultPoint(point.name(), "kill");
+            CompletableFuture<Lab.CommandResult> move = job.startMove("n2", "n3");
+            runtime.restartAfterEnd(NODES);
+            Lab.CommandResult unusedResult = move.join();
+
+            assertEquals(LockedCounter.RIGHT, job.finish());
+        }
+    }
+
+    /** The new home dies after the old home has released the lock, so the old copy must take it again. */
+    @Test
+    void pausedPartOutlivesItsRuntimeAndARollback() throws IOException {
+        NodeRuntime paused = new NodeRuntime(lab, "n1");
+        NodeRuntime oldHome = new NodeRuntime(lab, "n2");
+        try (PartsJob job = startCounter(LockedCounter.withLocksInBothParts())) {
+            CompletableFuture<Lab.CommandResult> move =
+                    oldHome.holdAt(JobFaultPoint.JOB_HANDED_OVER, () -> job.startMove("n2", "n3"));
+            lab.off("n3");
+            Files.delete(oldHome.heldFile());
+            paused.kill();
+            lab.on("n3");
+            paused.restartAfterEnd(NODES);
+            Lab.CommandResult unusedResult = move.join();
+
+            assertEquals(LockedCounter.RIGHT, job.finish());
+            assertEquals(List.of("n1", "n2"), job.homes());
+        }
+    }
+
+    @Test
+    void partsWithLocksMoveAtTheSameTime() throws IOException {
+        NodeRuntime first = new NodeRuntime(lab, "n1");
+        NodeRuntime second = new NodeRuntime(lab, "n2");
+        try (PartsJob job = startCounter(LockedCounter.withLocksInBothParts())) {
+            CompletableFuture<Lab.CommandResult> firstMove =
+                    first.holdAt(JobFaultPoint.JOB_SENT, () -> job.startMove("n1", "n3"));
+            CompletableFuture<Lab.CommandResult> secondMove =
+                    second.holdAt(JobFaultPoint.JOB_SENT, () -> job.startMove("n2", "n4"));
+            Files.delete(first.heldFile());
+            Files.delete(second.heldFile());
+            firstMove.join().requireSuccess();
+            secondMove.join().requireSuccess();
+
+            assertEquals(LockedCounter.RIGHT, job.finish());
+        }
+    }
+
+    @Test
+    void partWithALockHibernatesOnlyWithItsJob() throws IOException {
+        try (PartsJob job = startCounter(LockedCounter.withLocksInBothParts())) {
+            String errors = job.order("hibernate", job.id() + "/n2").errors();
+
+            assertTrue(errors.contains("hibernate the whole job"), errors);
+            assertEquals(LockedCounter.RIGHT, job.finish());
+        }
+    }
+
+    @Test
+    void partWhoseHibernationFailsWaitsForTheLockOfAStoredPart() throws IOException {
+        try (PartsJob job = startCounter(LockedCounter.script("n2", "writer", "posix", "blocks"))) {
+            NodeRuntime first = new NodeRuntime(lab, "n1");
+            CompletableFuture<Lab.CommandResult> hibernation = first.holdAt(
+                    JobFaultPoint.JOB_SENT,
+                    () -> CompletableFuture.supplyAsync(() -> job.order("hibernate", job.id())));
+            awaitStoredSecondPart(job);
+            first.kill();
+            Files.delete(first.heldFile());
+            first.restartAfterEnd(NODES);
+            Lab.CommandResult unusedResult = hibernation.join();
+
+            assertEquals(LockedCounter.RIGHT, job.finish());
+        }
+    }
+
+    @Test
+    void killEndsAPausedPart() throws IOException {
+        try (PartsJob job = startCounter(LockedCounter.withLocksInBothParts())) {
+            job.order("hibernate", job.id()).requireSuccess();
+            job.order("resume", job.id() + "/n1", "n1").requireSuccess();
+            job.order("kill", job.id()).requireSuccess();
+            job.awaitState("ended");
         }
     }
 

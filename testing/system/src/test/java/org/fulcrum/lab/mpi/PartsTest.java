@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves the parts of a job with a job network. */
 @ToleratesLoad
@@ -46,6 +49,39 @@ class PartsTest {
             assertTrue(job.order("migrate", "--job", job.id(), "n1").errors().contains("2 parts"));
             job.assertStreamIsWhole();
             assertEquals("n2\nn2", job.text("second"));
+        }
+        PartsJob.assertNothingIsLeft(lab, SharedLab.NODES);
+    }
+
+    @Test
+    void waitingPartGetsNoLockWhileItsHolderMigratesAndHibernates() throws IOException {
+        assertLockSurvives("n2", LockedCounter.script("n2", "writer", "posix", "blocks"));
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @CsvSource({
+        "n1, writer, flock, blocks",
+        "n2, reader, ofd, blocks",
+        "n1, reader, posix, polls",
+        "n2, writer, flock, polls"
+    })
+    void eachKindOfLockSurvives(String holder, String role, String kind, String waits) throws IOException {
+        assertLockSurvives(holder, LockedCounter.script(holder, role, kind, waits));
+    }
+
+    /** The part that waits for the lock resumes first. */
+    private void assertLockSurvives(String holder, String script) throws IOException {
+        String waiter = holder.equals("n1") ? "n2" : "n1";
+        try (PartsJob job = new PartsJob(lab, "n3", "--nodes n1,n2", script)) {
+            job.awaitFile("ready");
+            job.move(holder, "n3");
+            Waits.untilNotBusy(PartsJob.TIMEOUT, () -> job.order("hibernate", job.id()))
+                    .requireSuccess();
+            job.order("resume", job.id() + "/" + waiter, waiter).requireSuccess();
+            job.order("resume", job.id() + "/" + holder, holder).requireSuccess();
+
+            assertEquals(LockedCounter.RIGHT, job.finish());
         }
         PartsJob.assertNothingIsLeft(lab, SharedLab.NODES);
     }

@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.lab.mpi.LockedCounter;
 import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +79,16 @@ class SlurmPartsTest extends SlurmSite {
             awaitOutput("", "n2", "pgrep -lu nobody");
             run("fulcrum resume " + job.name());
             assertEnds("n[1-2]", "ID ID n1 n1 n2 n2", job);
+        }
+    }
+
+    @SecondTier
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void lockOfOnePartSurvivesAHandover(String holder) throws IOException {
+        try (BatchJob job = new BatchJob(lab, TWO_NODES, LockedCounter.script(holder, "writer", "posix", "blocks"))) {
+            run("fulcrum migrate --job " + job.name() + "/n2 n3");
+            assertEnds("n[1,3]", LockedCounter.RIGHT, job);
         }
     }
 
