@@ -20,8 +20,9 @@ import org.fulcrum.runtime.linux.sys.Kernel;
  *
  * @param scratchDirectories the local directories whose files are in the job's images
  * @param callerOutputs the descriptors of callers that share their offsets with the job's output
+ * @param crashMillis the time after which the copy has changed no file, if it has died on this node; else 0
  */
-public record InPlace(List<String> scratchDirectories, List<CallerOutput> callerOutputs) {
+public record InPlace(List<String> scratchDirectories, List<CallerOutput> callerOutputs, long crashMillis) {
     /** A descriptor of a process, and the {@link FileStatus#key} of its file. */
     public record CallerOutput(ProcessId process, int number, String file) {}
 
@@ -37,7 +38,12 @@ public record InPlace(List<String> scratchDirectories, List<CallerOutput> caller
                                     .filter(stream::sharesFileWith)
                                     .forEach(own -> outputs.add(new CallerOutput(caller, own.number(), file.key())))));
         }
-        return new InPlace(scope.scratchDirectories(), outputs);
+        return new InPlace(scope.scratchDirectories(), outputs, 0);
+    }
+
+    /** Returns the facts about a copy that has died. */
+    public InPlace withCrash(long millis) {
+        return new InPlace(scratchDirectories, callerOutputs, millis);
     }
 
     /**

@@ -107,6 +107,27 @@ public record MoveRecord(
                     mailboxes);
         }
 
+        /** Returns these facts about a copy that was rebuilt in place, and has died. */
+        Copy withCrash(long millis) {
+            return new Copy(
+                    keeper,
+                    locks,
+                    movedSignals,
+                    scratch,
+                    namedPaths,
+                    errorFile,
+                    returned,
+                    boot,
+                    inPlace.stream().map(facts -> facts.withCrash(millis)).toList(),
+                    survivorsHome,
+                    mailboxes);
+        }
+
+        /** Returns the time of {@link #withCrash}; 0 without a crash. */
+        public long crashMillis() {
+            return inPlace.stream().mapToLong(InPlace::crashMillis).sum();
+        }
+
         /** Returns the facts about the copy that replaces this copy in place. */
         Copy rebuiltAs(ProcessId newKeeper, List<FrozenCopy.Locks> newLocks) {
             return new Copy(newKeeper, newLocks, 0, scratch, List.of(), "", List.of(), boot, inPlace, "", List.of());

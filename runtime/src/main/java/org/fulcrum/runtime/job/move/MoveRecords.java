@@ -81,7 +81,7 @@ public final class MoveRecords {
     }
 
     /** Stores the scratch entries of a new checkpoint, if the job has the scratch directories of this node. */
-    public void noteCheckpointScratch(Job job, List<ScratchEntry> entries) throws IOException {
+    public synchronized void noteCheckpointScratch(Job job, List<ScratchEntry> entries) throws IOException {
         Optional<MoveRecord> arrival = arrivalOf(job)
                 .filter(found -> found.isInPlace() && !found.copy().scratch().equals(entries));
         if (arrival.isPresent()) {
@@ -89,11 +89,23 @@ public final class MoveRecords {
         }
     }
 
+    /** Stores when a copy has died that had the scratch directories of this node. Only the first call counts. */
+    public synchronized void noteCrash(String moveId, long millis) throws IOException {
+        Optional<MoveRecord> arrival = get(moveId)
+                .filter(found -> found.isInPlace()
+                        && found.copy().crashMillis() == 0
+                        && found.state() == JobHandover.RUNNING
+                        && waitStatus(found).isEmpty());
+        if (arrival.isPresent()) {
+            store(arrival.get().with(arrival.get().job(), arrival.get().copy().withCrash(millis)));
+        }
+    }
+
     /**
-     * Returns the entries that a job has last taken from the scratch directories of this node, its first home. A job
-     * that was rebuilt in place has taken them at its next move or its last checkpoint.
+     * Returns the facts with the entries that a job has last taken from the scratch directories of this node, its first
+     * home. A job that was rebuilt in place has taken them at its next move or its last checkpoint.
      */
-    public List<ScratchEntry> takenScratch(MoveRecord departure) {
+    public MoveRecord.Copy lastWithScratch(MoveRecord departure) {
         return arrivalOf(departure.job().atNextHome())
                 .filter(MoveRecord::isInPlace)
                 .map(arrival -> all().stream()
@@ -103,8 +115,7 @@ public final class MoveRecords {
                         .findFirst()
                         .orElse(arrival))
                 .orElse(departure)
-                .copy()
-                .scratch();
+                .copy();
     }
 
     /** Returns the record of the job's last arrival or departure. */

@@ -22,6 +22,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.PlainText;
@@ -33,6 +34,7 @@ import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.sys.Clocks;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.JobUser;
@@ -50,6 +52,9 @@ public final class Guard {
     private static final int CAUSE_OFFSET = 16;
     private static final int ANSWER_BYTES = 32;
     private static final int TIMEOUT_MILLIS = 600_000;
+
+    /** The deadline is a time of the job's clock, which has stood still while the job was rebuilt in place. */
+    private static final int MAX_CLOCK_LAG_MILLIS = 30_000;
 
     private final ProcessId process;
     private final Path stateFile;
@@ -161,6 +166,23 @@ public final class Guard {
             return new State(bytes.getLong(Long.BYTES) != 0, PlainText.ofBytes(SystemCalls.text(bytes, CAUSE_OFFSET)));
         } catch (IOException removed) {
             return new State(false, "it has ended");
+        }
+    }
+
+    /**
+     * Returns the time in milliseconds since 1970 after which a job has certainly not run, if its keeper has ended.
+     * That is now, unless no runtime has seen the job reach its deadline.
+     */
+    public long endMillis() {
+        long now = System.currentTimeMillis();
+        try {
+            long deadline = ByteBuffer.wrap(Files.readAllBytes(stateFile))
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .getLong(0);
+            long lateMillis = TimeUnit.NANOSECONDS.toMillis(Clocks.now().boot() - deadline) - MAX_CLOCK_LAG_MILLIS;
+            return deadline == 0 ? now : now - Math.max(0, lateMillis);
+        } catch (IOException removed) {
+            return now;
         }
     }
 

@@ -26,9 +26,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.FileAttributes;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileDigest;
@@ -40,11 +43,12 @@ import org.fulcrum.runtime.log.Failures;
 
 /**
  * Repeats at the first home what a job has done to its scratch files elsewhere. It replaces or deletes only entries
- * that have moved with the job and have not changed here since. Otherwise the job's version gets the job's id as a
- * suffix. A repetition after a failure changes nothing more. Used once, by one thread.
+ * that have moved with the job and have not changed here since, except in a {@link LostRun}. Otherwise the job's
+ * version gets the job's id as a suffix. A repetition after a failure changes nothing more. Used once, by one thread.
  */
 public final class ScratchReturn {
     private static final int MAX_NAME_CHARS = 255;
+    private static final String BEFORE_RESTART = ".before-restart";
 
     private final UserAgent agent;
     private final ScratchWriter.Contents source;
@@ -57,12 +61,16 @@ public final class ScratchReturn {
     private final Set<String> keptFiles = new HashSet<>();
     private final Set<String> untouchedDirectories = new HashSet<>();
 
+    /** The local entries whose last change belongs to a lost run of the job, as they were before this return. */
+    private final Map<String, FileStatus> ofLostRun = new HashMap<>();
+
     /** The local paths of the job's directories that are ready for changes. */
     private final Map<String, String> directories = new HashMap<>();
 
     private final Set<String> createdDirectories = new HashSet<>();
     private final SequencedMap<String, Integer> modesToRestore = new LinkedHashMap<>();
     private final List<String> conflicts = new ArrayList<>();
+    private final List<String> displaced = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final List<String> undeleted = new ArrayList<>();
 
@@ -70,13 +78,29 @@ public final class ScratchReturn {
      * The result of a return.
      *
      * @param conflicts the local paths of the entries that have got a suffix
+     * @param displaced the paths of local versions that have got a suffix, so that the job's versions have the names
      * @param failures one cause per entry that has not returned
      * @param undeleted the paths that the job has removed, and that its user may not remove here
      */
-    public record Outcome(List<String> conflicts, List<String> failures, List<String> undeleted) {
+    public record Outcome(
+            List<String> conflicts, List<String> displaced, List<String> failures, List<String> undeleted) {
         /** Returns the result of a return that has not begun. */
         public static Outcome failed(String cause) {
-            return new Outcome(List.of(), List.of(cause), List.of());
+            return new Outcome(List.of(), List.of(), List.of(cause), List.of());
+        }
+    }
+
+    /**
+     * The time in which a job has used the scratch directories of this node before it restarted from a checkpoint. The
+     * kernel does not record who has changed a file. So if the restarted job changes a path of its user, a change in
+     * this time counts as the same work.
+     *
+     * @param crashMillis 0 if the job has not died here
+     */
+    public record LostRun(long startMillis, long crashMillis) {
+        private boolean contains(long nanos) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+            return startMillis <= millis && millis <= crashMillis;
         }
     }
 
@@ -100,7 +124,8 @@ public final class ScratchReturn {
      * @param roots the scratch directories of the later listing. Others were lost with a machine, not emptied by the
      *     job
      */
-    public Outcome apply(List<ScratchEntry> before, List<ScratchEntry> after, List<String> roots) throws IOException {
+    public Outcome apply(List<ScratchEntry> before, List<ScratchEntry> after, List<String> roots, LostRun lostRun)
+            throws IOException {
         before.forEach(entry -> sent.put(entry.path(), entry));
         Set<String> lastPaths = after.stream().map(ScratchEntry::path).collect(Collectors.toSet());
         roots.forEach(root -> directories.put(root, root));
@@ -109,13 +134,23 @@ public final class ScratchReturn {
                 throw new IllegalArgumentException(entry.path() + " is no scratch file");
             }
         }
+        if (lostRun.crashMillis() != 0) {
+            Stream.concat(before.stream(), after.stream())
+                    .map(ScratchEntry::path)
+                    .distinct()
+                    .forEach(path -> FileStatus.of(agent, path)
+                            .filter(status -> agent.owns(status) && lostRun.contains(status.changedNanos()))
+                            .ifPresent(status -> ofLostRun.put(path, status)));
+        }
         for (ScratchEntry old : before) {
             if (!lastPaths.contains(old.path()) && isIn(roots, old.path())) {
                 deleted.put(old.path(), old);
             }
             if (old.type() == S_IFDIR
                     && FileStatus.of(agent, old.path())
-                            .filter(status -> status.type() == S_IFDIR && status.modifiedNanos() == old.modifiedNanos())
+                            .filter(status -> status.type() == S_IFDIR
+                                    && (status.modifiedNanos() == old.modifiedNanos()
+                                            || ofLostRun.containsKey(old.path())))
                             .isPresent()) {
                 untouchedDirectories.add(old.path());
             }
@@ -137,7 +172,7 @@ public final class ScratchReturn {
         for (ScratchEntry entry : after.reversed()) {
             attempt(() -> finish(entry));
         }
-        return new Outcome(conflicts, failures, undeleted);
+        return new Outcome(conflicts, displaced, failures, undeleted);
     }
 
     private static boolean isIn(List<String> roots, String path) {
@@ -266,7 +301,8 @@ public final class ScratchReturn {
             long result = agent.call(Nr.RENAMEAT2, AT_FDCWD, draft, AT_FDCWD, path, RENAME_NOREPLACE);
             return (result == -Errno.EINVAL ? agent.call(Nr.LINK, draft, path) : result) == 0;
         }
-        boolean isReplaceable = (old != null && isAt(old, path) || isAt(entry, path))
+        boolean isKnown = old != null && isAt(old, path) || isAt(entry, path);
+        boolean isReplaceable = (isKnown || isOfLostRun(path))
                 && !(present.get().type() == S_IFREG && hasWriter(path))
                 && FileStatus.of(agent, path)
                         .map(FileStatus::changedNanos)
@@ -275,7 +311,39 @@ public final class ScratchReturn {
                 && entry.size() == 0
                 && present.get().type() == S_IFREG
                 && present.get().size() == 0;
+        if (isReplaceable && !isKnown && old != null && hasOtherEnd(old, path, draft)) {
+            String kept = withSuffix(path + BEFORE_RESTART);
+            agent.require("renaming " + path, Nr.RENAME, path, kept);
+            displaced.add(kept);
+        }
         return isReplaceable && agent.call(Nr.RENAME, draft, path) == 0 || areEqualFlags;
+    }
+
+    /** Compares no change time, because this return changes that of a file with several names. */
+    private boolean isOfLostRun(String path) {
+        FileStatus then = ofLostRun.get(path);
+        return then != null
+                && FileStatus.of(agent, path)
+                        .filter(now -> now.type() != S_IFDIR
+                                && now.key().equals(then.key())
+                                && now.size() == then.size()
+                                && now.modifiedNanos() == then.modifiedNanos())
+                        .isPresent();
+    }
+
+    /**
+     * Returns whether different bytes were appended to a local file and to the job's version. Another program may have
+     * written the local bytes, and they would have stayed in a run without a crash.
+     */
+    private boolean hasOtherEnd(ScratchEntry old, String path, String draft) {
+        try (DescriptorPool pool = new DescriptorPool()) {
+            int local = pool.add(agent.tryOpen(path, O_NONBLOCK | O_NOFOLLOW));
+            int latest = pool.add(agent.tryOpen(draft, O_NONBLOCK | O_NOFOLLOW));
+            return old.size() > 0
+                    && FileCalls.haveSameStart(local, latest, old.size())
+                    && !FileCalls.haveSameStart(
+                            local, latest, FileStatus.of(local).size());
+        }
     }
 
     /** A process that has the file open would continue to write into the replaced one. A lease finds such a process. */
@@ -317,6 +385,9 @@ public final class ScratchReturn {
         long result = agent.call(Nr.MKDIR, path, S_IRWXU);
         if (result == -Errno.EEXIST) {
             makeWritable(path);
+            if (old == null && ofLostRun.containsKey(path)) {
+                createdDirectories.add(jobPath);
+            }
         } else {
             Kernel.check(result, "creating " + path);
             createdDirectories.add(jobPath);
@@ -344,7 +415,9 @@ public final class ScratchReturn {
     /** A directory stays if somebody has used it here, or if it has files that did not move. */
     private void delete(ScratchEntry old) {
         boolean isDirectory = old.type() == S_IFDIR;
-        if (isDirectory ? untouchedDirectories.contains(old.path()) : isAt(old, old.path())) {
+        if (isDirectory
+                ? untouchedDirectories.contains(old.path())
+                : isAt(old, old.path()) || isOfLostRun(old.path()) && !hasWriter(old.path())) {
             makeWritable(FileCalls.parent(old.path()));
             long result = agent.call(isDirectory ? Nr.RMDIR : Nr.UNLINK, old.path());
             if (result == 0) {

@@ -187,7 +187,10 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
         for (GuardRecord guard : context.guards().all()) {
             Optional<MoveRecord> arrival =
                     records.get(guard.moveId()).filter(record -> record.state() == JobHandover.RUNNING);
-            hasEnded |= !guard.keeper().isAlive();
+            if (!guard.keeper().isAlive()) {
+                hasEnded = true;
+                noteCrash(guard);
+            }
             if (guard.keeper().isAlive() && !guard.guard().isAlive() && arrival.isPresent()) {
                 try {
                     new JobProtection(context, arrival.get()).replaceGuard(guard);
@@ -197,6 +200,14 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
             }
         }
         return hasEnded;
+    }
+
+    private void noteCrash(GuardRecord guard) {
+        try {
+            records.noteCrash(guard.moveId(), context.guards().connect(guard).endMillis());
+        } catch (IOException e) {
+            LOG.debug("the last changes of job {} to its scratch files may count as conflicts", guard.jobId(), e);
+        }
     }
 
     @Override
@@ -214,6 +225,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                         .filter(arrival -> arrival.job().hasPeers()
                                 && records.waitStatus(arrival).isEmpty())
                         .ifPresent(died -> MoveOutcome.removeScratch(context, died));
+                noteCrash(guard);
                 context.increments().drop(guard.keeper());
                 context.guards().remove(guard);
                 settled.add(Job.wholeId(guard.jobId()));

@@ -26,7 +26,6 @@ import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.move.MoveRecord;
 import org.fulcrum.runtime.job.move.MoveRecords;
 import org.fulcrum.runtime.job.scratch.ReturnState;
-import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.job.scratch.ScratchReturn;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
@@ -224,7 +223,9 @@ final class StubLink {
 
     /** Returns whether all files have arrived. Throws if the connection fails, so that the caller tries again. */
     private boolean returnFiles(JobLink link, JobMessage.Ended end, String stateAfterFailure) throws IOException {
-        List<ScratchEntry> before = awaitsSurvivors() ? departure.copy().scratch() : records.takenScratch(departure);
+        MoveRecord.Copy before = awaitsSurvivors() ? departure.copy() : records.lastWithScratch(departure);
+        ScratchReturn.LostRun lostRun =
+                new ScratchReturn.LostRun(departure.job().startedMillis(), before.crashMillis());
         ScratchReturn.Outcome outcome;
         try (UserAgent agent = context.agentOf(departure.user(), 0)) {
             List<String> roots = end.directories().stream()
@@ -232,7 +233,7 @@ final class StubLink {
                     .toList();
             outcome = end.failure().isEmpty()
                     ? new ScratchReturn(agent, (path, fd) -> fetch(link, path, fd), jobId)
-                            .apply(before, end.scratch(), roots)
+                            .apply(before.scratch(), end.scratch(), roots, lostRun)
                     : ScratchReturn.Outcome.failed(end.failure());
         } catch (RuntimeException | JobLink.PeerFailed e) {
             outcome = ScratchReturn.Outcome.failed(Failures.describe(e));
@@ -254,13 +255,19 @@ final class StubLink {
             texts.add("files of the same names have changed on " + context.self()
                     + " or have not moved with the job, so its versions are " + JobFindings.some(outcome.conflicts()));
         }
+        if (!outcome.displaced().isEmpty()) {
+            texts.add("some of its files had other endings on " + context.self()
+                    + " before its restart; those versions are " + JobFindings.some(outcome.displaced()));
+        }
         if (!outcome.undeleted().isEmpty()) {
             texts.add("it has removed files that its user cannot remove on " + context.self() + ": "
                     + JobFindings.some(outcome.undeleted()));
         }
         if (!texts.isEmpty()) {
             report(
-                    outcome.conflicts().isEmpty() ? ReturnState.INCOMPLETE : ReturnState.RENAMED,
+                    outcome.conflicts().isEmpty() && outcome.displaced().isEmpty()
+                            ? ReturnState.INCOMPLETE
+                            : ReturnState.RENAMED,
                     String.join("; ", texts));
         }
     }

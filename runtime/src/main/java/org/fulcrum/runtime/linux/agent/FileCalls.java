@@ -191,12 +191,16 @@ public final class FileCalls {
     /** Returns whether two descriptors of the runtime lead to regular files with the same bytes. */
     public static boolean haveSameBytes(int first, int second) {
         FileStatus status = FileStatus.of(first);
-        if (status.type() != S_IFREG || status.size() != FileStatus.of(second).size()) {
-            return false;
-        }
+        return status.type() == S_IFREG
+                && status.size() == FileStatus.of(second).size()
+                && haveSameStart(first, second, status.size());
+    }
+
+    /** Returns whether two regular files begin with the same {@code size} bytes. Takes descriptors of the runtime. */
+    public static boolean haveSameStart(int first, int second, long size) {
         NativeMemory parts = new NativeMemory(2L * COMPARED_BYTES);
-        for (long offset = 0; offset < status.size(); offset += COMPARED_BYTES) {
-            int bytes = (int) Math.min(COMPARED_BYTES, status.size() - offset);
+        for (long offset = 0; offset < size; offset += COMPARED_BYTES) {
+            int bytes = (int) Math.min(COMPARED_BYTES, size - offset);
             if (Kernel.call(Nr.PREAD64, first, parts.address(), bytes, offset) != bytes
                     || Kernel.call(Nr.PREAD64, second, parts.at(COMPARED_BYTES), bytes, offset) != bytes
                     || !parts.buffer().slice(0, bytes).equals(parts.buffer().slice(COMPARED_BYTES, bytes))) {

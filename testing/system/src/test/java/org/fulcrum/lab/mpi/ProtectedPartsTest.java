@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LammpsDumps;
 import org.fulcrum.lab.Mpi;
@@ -48,19 +49,22 @@ class ProtectedPartsTest {
 
     /**
      * In step N, the second part renames an old file onto a new one, which the first part then overwrites. Both append
-     * to one log, and the second part keeps its own file open. The step waits for the file goN.
+     * to one log, the second part keeps its own file open, and the first part notes its steps in /tmp. The step waits
+     * for the file goN.
      */
     private static final String STEPS = """
             set -e
             for i in 1 2; do echo "old $i" >old$i; done
             coproc SECOND { ssh n2 "cd $PWD; exec 3>open; while read -r i; do mv old\\$i new\\$i; echo \\$i >&3; echo second \\$i >>log; echo; done"; }
-            touch ready
+            scratch=/tmp/${PWD##*/}; mkdir $scratch; touch ready
             for i in 1 2; do
               until [ -e go$i ]; do sleep 0.05; done
+              echo $i >>$scratch/step
               : >new$i; echo $i >&${SECOND[1]}; read -r <&${SECOND[0]}
               echo first $i >>log; cat new$i; echo used >new$i; touch done$i
             done
             until [ -e go ]; do sleep 0.05; done
+            echo end >>$scratch/step
             """;
 
     private final Lab lab = Lab.up("t-protparts", NODES.size());
@@ -130,6 +134,78 @@ class ProtectedPartsTest {
             kill("n2", "fulcrum-keeper");
             awaitRestart(job);
             assertRanOnce(job);
+            awaitScratch(job, "n1", "step:1\nstep:2\nstep:end");
+        }
+    }
+
+    /** Waits until the job's directory in /tmp of a node has these lines, each with the name of its file. */
+    private void awaitScratch(PartsJob job, String node, String expected) {
+        Supplier<String> lines =
+                () -> lab.exec(node, "sh", "-c", "cd $0 && grep -rH '' | LC_ALL=C sort", scratchOf(job))
+                        .text()
+                        .strip();
+        Waits.until(
+                "the files return to " + node,
+                PartsJob.TIMEOUT,
+                () -> lines.get().equals(expected),
+                lines::get);
+    }
+
+    private static String scratchOf(PartsJob job) {
+        return "/tmp/" + job.file("").getFileName();
+    }
+
+    /** Both parts change their scratch files after the checkpoint, and again after the restart. */
+    @SecondTier
+    @ParameterizedTest
+    @CsvSource({"n1, n2", "n2, n1"})
+    void survivingNodeGetsTheFinalScratchFilesAndKeepsOtherChanges(String survivor, String failing) throws IOException {
+        String script = """
+                cat >work.sh <<'END'
+                shared=$1; mkdir /tmp/${shared##*/}; cd /tmp/${shared##*/}
+                for name in appended rewritten removed renamed early late; do echo 1 >$name; done; touch $shared/ready$2
+                until [ -e $shared/go1 ]; do sleep 0.05; done
+                for name in appended rewritten removed renamed early late created; do echo 2 >>$name; done
+                echo x$RANDOM$(date +%N) >rewritten; mkdir directory; echo 2 >directory/file; touch $shared/done$2
+                until [ -e $shared/go ]; do sleep 0.05; done
+                for name in appended renamed early late created directory/file; do echo 3 >>$name; done
+                echo 3 >rewritten; rm removed; mv renamed target
+                END
+                ssh n2 bash $PWD/work.sh $PWD n2 & bash work.sh $PWD n1; wait
+                """;
+        try (PartsJob job = new PartsJob(lab, "n3", OPTIONS, script)) {
+            job.awaitFile("readyn1");
+            job.awaitFile("readyn2");
+            job.awaitProtected();
+            job.checkpoint();
+            Files.writeString(job.file("go1"), "");
+            job.awaitFile("done" + survivor);
+            lab.exec(survivor, "sh", "-c", "echo other >>$0/early", scratchOf(job))
+                    .requireSuccess();
+            cutPower(failing);
+            awaitRestart(job);
+            lab.exec(survivor, "sh", "-c", "echo other >>$0/late", scratchOf(job))
+                    .requireSuccess();
+            String id = job.id() + (survivor.equals("n1") ? "" : "p1");
+
+            assertEquals("", job.finish());
+            awaitScratch(
+                    job,
+                    survivor,
+                    Stream.of(
+                                    "appended:1 2 3",
+                                    "created:2 3",
+                                    "directory/file:2 3",
+                                    "rewritten:3",
+                                    "target:1 2 3",
+                                    "early:1 2 3",
+                                    "early.before-restart." + id + ":1 2 other",
+                                    "late:1 2 other",
+                                    "late." + id + ":1 2 3")
+                            .map(file -> file.split(":", -1))
+                            .flatMap(file -> Stream.of(file[1].split(" ")).map(line -> file[0] + ":" + line))
+                            .sorted()
+                            .collect(Collectors.joining("\n")));
         }
     }
 
