@@ -1,7 +1,7 @@
 package org.fulcrum.lab.mpi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -139,10 +139,18 @@ class PartFaultsTest {
     @Test
     void partWithALockHibernatesOnlyWithItsJob() throws IOException {
         try (PartsJob job = startCounter(LockedCounter.withLocksInBothParts())) {
-            String errors = job.order("hibernate", job.id() + "/n2").errors();
+            List.of("n1", "n3", "n4").forEach(node -> job.order("cordon", node).requireSuccess());
+            job.order("drain", "n2", "--jobs", "--hibernate").requireSuccess();
+            Waits.until(
+                    "the hibernation is refused",
+                    PartsJob.TIMEOUT,
+                    () -> job.order("events").text().contains("hibernate the whole job"),
+                    () -> job.order("events").text());
 
-            assertTrue(errors.contains("hibernate the whole job"), errors);
+            assertEquals(List.of("n1", "n2"), job.homes());
             assertEquals(LockedCounter.RIGHT, job.finish());
+        } finally {
+            NODES.forEach(node -> lab.fulcrum(node, "undrain", node).requireSuccess());
         }
     }
 
