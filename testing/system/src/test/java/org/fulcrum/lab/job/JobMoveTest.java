@@ -69,6 +69,21 @@ class JobMoveTest {
         }
     }
 
+    @Test
+    void jobResumesWithItsProgramAndItsDirectoryAmongItsScratchFiles() throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, """
+                export shared=$PWD; bin=$(mktemp -d); cp /usr/bin/bash $bin; cd $(mktemp -dp /dev/shm); echo kept >data
+                $bin/bash -c 'touch $shared/ready; until [ -e $shared/go ]; do sleep 0.05; done; $BASH -c "cat data; hostname"'
+                rm -r $bin $PWD
+                """)) {
+            job.order("hibernate").requireSuccess();
+            job.order("resume", "n2").requireSuccess();
+
+            assertEquals(0, job.finish().status(), () -> job.text("out"));
+            assertEquals("kept\nn2", job.text("out"));
+        }
+    }
+
     @SecondTier
     @Test
     void jobReturnsToItsFirstHomeAndLeavesNothingBehind() throws IOException {
