@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.container.Container;
 import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.family.NodeTies;
@@ -33,7 +34,7 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     /** Lists the files, and adds the findings to the inventory. Must be called first. */
-    void read(Agent root, JobInventory inventory) throws IOException {
+    void read(Agent root, UserAgent ofJob, JobInventory inventory) throws IOException {
         if (found.hasOwnUsers()) {
             NodeTies.checkNamespaceLimit(root, agent.user(), found.firstPid(), inventory.findings());
         }
@@ -50,10 +51,34 @@ public final class ContainerFiles implements AutoCloseable {
                         inventory.imageOf(starter).map(image -> new SessionFiles(root, agent.user(), starter, image)));
         if (session.isPresent()) {
             session.get().read(inventory.fingerprints());
+            checkSandbox(session.get(), ofJob, inventory);
             // No cache has this name. So a silent server fails the examination, and not the freeze.
             agent.call(Nr.ACCESS, "/.fulcrum-" + System.nanoTime(), 0);
         }
         listMemoryFiles();
+    }
+
+    /** A running job may write a file between the two reads of its status. */
+    private void checkSandbox(SessionFiles image, UserAgent ofJob, JobInventory inventory) {
+        inImage(inventory.files()).stream()
+                .filter(file -> inventory.scope().isFrozen() || !file.has(UsedFile.Use.WRITTEN))
+                .filter(file -> image.lacks(file, ofJob))
+                .forEach(
+                        file -> inventory
+                                .findings()
+                                .block(
+                                        Obstacle.CHANGED_FILE,
+                                        file.pid(),
+                                        "it uses " + file.innerPath()
+                                                + ", which was removed or replaced in its sandbox directory; put the old file back with its time, or wait for the end of the container"));
+    }
+
+    private List<UsedFile> inImage(List<UsedFile> used) {
+        return used.stream()
+                .filter(file -> placeOf(file)
+                        .filter(place -> place.mount().point().isEmpty())
+                        .isPresent())
+                .toList();
     }
 
     /** Each table has a heading. A container without /proc may have any objects. */
@@ -114,11 +139,7 @@ public final class ContainerFiles implements AutoCloseable {
                         .map(path -> new Container.File(file.index(), path))
                         .stream())
                 .toList();
-        List<UsedFile> inImage = used.stream()
-                .filter(file -> placeOf(file)
-                        .filter(place -> place.mount().point().isEmpty())
-                        .isPresent())
-                .toList();
+
         return new Container(
                 found.members(),
                 found.uid(),
@@ -126,7 +147,9 @@ public final class ContainerFiles implements AutoCloseable {
                 found.plan().mounts(),
                 entries(),
                 files,
-                session.stream().map(own -> own.describe(found.plan(), inImage)).toList(),
+                session.stream()
+                        .map(own -> own.describe(found.plan(), inImage(used)))
+                        .toList(),
                 found.userNamespaceOf(),
                 found.hasOwnIpc());
     }

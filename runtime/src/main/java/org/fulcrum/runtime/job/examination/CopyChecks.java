@@ -8,6 +8,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_RDONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
+import static org.fulcrum.runtime.abi.OpenFlags.X_OK;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
@@ -23,6 +24,7 @@ import org.fulcrum.runtime.job.holding.DirectoryListing;
 import org.fulcrum.runtime.job.holding.JobFile;
 import org.fulcrum.runtime.job.holding.MemberFiles;
 import org.fulcrum.runtime.job.holding.OpenFile;
+import org.fulcrum.runtime.job.holding.PipeEnd;
 import org.fulcrum.runtime.job.holding.RegularFile;
 import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.job.holding.UsedFile.Use;
@@ -62,8 +64,11 @@ public final class CopyChecks {
                 checkListing(inventory.files().get(listing.file()), listing.offset());
             } else if (open.content() instanceof RegularFile regular) {
                 checkAccess(inventory.files().get(regular.file()), open.flags());
+            } else if (open.content() instanceof PipeEnd pipe) {
+                checkNamedPipe(pipe.path());
             }
         }
+        inventory.filesByPid().values().forEach(this::checkDirectoryAndProgram);
         inventory.filesByPid().forEach(this::checkWalker);
         scratch.stream()
                 .filter(entry -> entry.path().endsWith("/.git/index"))
@@ -127,6 +132,35 @@ public final class CopyChecks {
                 && (flags & O_PATH) == 0
                 && agent.call(Nr.ACCESS, path, isOwn(file) ? 0 : access) == -Errno.EACCES) {
             block(file, " is open, but the job's user may not open it again; wait until the job has closed it");
+        }
+    }
+
+    /** The new home opens both ends of a named pipe. A pipe in a scratch directory gets its permissions later. */
+    private void checkNamedPipe(String path) {
+        if (!path.isEmpty()
+                && !inventory.scope().isScratch(path)
+                && agent.call(Nr.ACCESS, path, R_OK | W_OK) == -Errno.EACCES) {
+            inventory
+                    .findings()
+                    .block(
+                            Obstacle.LOCAL_FILE,
+                            0,
+                            path + " is an open pipe that the job's user may not read and write; use `chmod u+rw`");
+        }
+    }
+
+    private void checkDirectoryAndProgram(MemberFiles files) {
+        UsedFile directory = inventory.files().get(files.directory());
+        JobFile source = sources.get(directory.index());
+        if ((source instanceof JobFile.Shared || source instanceof JobFile.Local)
+                && agent.call(Nr.ACCESS, directory.path(), X_OK) == -Errno.EACCES) {
+            block(directory, " is a working directory that the job's user may not enter again; use `chmod u+x`");
+        }
+        UsedFile program = inventory.files().get(files.executable());
+        if (program.status().type() == S_IFREG
+                && !program.isDeleted()
+                && (program.status().mode() & (isOwn(program) ? 0100 : 0111)) == 0) {
+            block(program, " is a running program that is no longer executable; use `chmod u+x`");
         }
     }
 

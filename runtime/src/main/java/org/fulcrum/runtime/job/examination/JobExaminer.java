@@ -209,7 +209,7 @@ public final class JobExaminer implements AutoCloseable {
             throws IOException {
         try {
             containers.add(new ContainerFiles(root, agent.user(), found));
-            containers.getLast().read(root, inventory);
+            containers.getLast().read(root, agent, inventory);
         } catch (IOException | KernelException e) {
             if (ProcessId.of(found.firstPid()).isAlive()) {
                 throw e;

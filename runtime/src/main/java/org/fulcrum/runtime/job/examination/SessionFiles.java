@@ -7,6 +7,7 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.job.container.ContainerImage;
@@ -19,6 +20,7 @@ import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.job.scratch.ScratchListing;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
+import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.platform.JobUser;
 
@@ -67,6 +69,18 @@ public final class SessionFiles implements AutoCloseable {
 
     List<ContainerImage.Server> server() {
         return server;
+    }
+
+    /**
+     * Returns whether the sandbox directory lacks the version of a file that the job uses. An overlay does not show
+     * that such a file was deleted.
+     */
+    boolean lacks(UsedFile file, UserAgent ofJob) {
+        return server.isEmpty()
+                && file.status().type() == S_IFREG
+                && !FileStatus.of(ofJob, image.path() + file.innerPath())
+                        .map(now -> ContainerImage.Version.of(file.innerPath(), now))
+                        .equals(Optional.of(ContainerImage.Version.of(file.innerPath(), file.status())));
     }
 
     /** {@code inImage} are the files that the job uses in the container's root mount. */

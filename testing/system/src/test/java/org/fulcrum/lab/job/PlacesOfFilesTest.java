@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each kind of job that hibernates also resumes, wherever its program, directory and image lie. */
 @SecondTier
@@ -27,9 +29,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("lab")
 @Tag("runtime.job")
 class PlacesOfFilesTest extends ProtectedJobLab {
+    private static final String PAUSE = ": >$shared/ready; until [ -e $shared/go ]; do sleep 0.05; done";
+
     /** Keeps a file of its working directory open, and runs its program again after the pause. Has no single quotes. */
-    private static final String WORK = "echo before >data; exec 8<data; : >$shared/ready;"
-            + " until [ -e $shared/go ]; do sleep 0.05; done; echo after >>data; $BASH -c \"cat <&8\"";
+    private static final String WORK =
+            "echo before >data; exec 8<data; " + PAUSE + "; echo after >>data; $BASH -c \"cat <&8\"";
 
     private final OutsideServer server;
     private int count;
@@ -155,6 +159,47 @@ class PlacesOfFilesTest extends ProtectedJobLab {
                                 .formatted(images, image.option, createDirectory(directory), image.name, WORK))) {
             assertResumes(job, KindOfJob.CONTAINER, place == Place.LOCAL);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "mkdir d; cd d | chmod 0 . | may not enter again",
+                "cd $(mktemp -d) | chmod 0 . | chmod u+x",
+                "mkfifo pipe; exec 7<>pipe | chmod 400 pipe | may not read and write",
+                "true | chmod 644 $BASH | no longer executable"
+            })
+    void jobThatHasLostAPermissionKeepsRunning(String start, String change, String cause) throws IOException {
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                "export shared=$PWD; cp /usr/bin/bash .; " + start + "; $shared/bash -c '" + change + "; " + PAUSE
+                        + "'; exit")) {
+            assertStays(job, cause);
+        }
+    }
+
+    @EnabledIf(
+            value = "org.fulcrum.lab.Apptainer#isAvailable",
+            disabledReason = "Apptainer requires micromamba and FUSE")
+    @ParameterizedTest
+    @ValueSource(strings = {"rm $0", "echo other >$0.new; mv $0.new $0"})
+    void containerWhoseSandboxHasLostAnOpenFileKeepsRunning(String change) throws IOException {
+        Apptainer.installIn(lab);
+        try (ScriptJob job = new ScriptJob(
+                lab,
+                Apptainer.SETUP
+                        + "cp -a $IMAGES/sandbox .; apptainer exec --no-home --bind $PWD:/data --env shared=/data sandbox bash -c 'exec 7</opt/numbers; "
+                        + PAUSE + "'; exit")) {
+            lab.exec("n1", "sh", "-c", change, job.file("sandbox/opt/numbers").toString())
+                    .requireSuccess();
+            assertStays(job, "removed or replaced in its sandbox");
+        }
+    }
+
+    private static void assertStays(ScriptJob job, String cause) throws IOException {
+        assertContains(cause, job.order("hibernate").errors());
+        assertEquals(0, job.finish().status(), () -> job.text("out"));
     }
 
     private void assertResumes(ScriptJob job, KindOfJob kind, boolean usesLocalDisk) throws IOException {
