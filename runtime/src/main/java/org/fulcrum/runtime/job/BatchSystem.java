@@ -70,6 +70,11 @@ public interface BatchSystem {
         return false;
     }
 
+    /** Returns whether the first part of a multi-node job hibernates only after the other parts have answered. */
+    default boolean storesFirstPartLast() {
+        return false;
+    }
+
     /**
      * Returns whether the last bytes of a file before an offset are the batch system's own output, which a rollback may
      * remove.

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.fulcrum.postal.codec.FrameReader;
-import org.fulcrum.runtime.core.residency.PauseState;
 import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.holding.FileLock;
 import org.fulcrum.runtime.linux.agent.ProcessId;
@@ -35,7 +34,6 @@ import org.fulcrum.runtime.wire.RecordCodec;
  */
 public record FrozenCopy(Path directory) {
     private static final String CAPTURE = "capture";
-    private static final String PAUSE = "pause";
 
     /** The locks of one process. */
     public record Locks(ProcessId process, List<FileLock> held) {}
@@ -64,20 +62,6 @@ public record FrozenCopy(Path directory) {
         byte[] bytes = Files.readAllBytes(file);
         Files.delete(file);
         return Optional.of(RecordCodec.decode(Capture.class, new FrameReader(bytes)));
-    }
-
-    /** Stores for which other parts of the job this copy waits. */
-    public void storePause(PauseState state) throws IOException {
-        Path next = Files.write(directory.resolve("new." + PAUSE), RecordCodec.encode(PauseState.class, state));
-        Files.move(next, directory.resolve(PAUSE), StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    /** Returns the stored pause, or else the state of a copy that waits for no other part. */
-    public PauseState readPause() throws IOException {
-        Path file = directory.resolve(PAUSE);
-        return Files.exists(file)
-                ? RecordCodec.decode(PauseState.class, new FrameReader(Files.readAllBytes(file)))
-                : PauseState.RUNNING;
     }
 
     /** Returns the record of one process. */

@@ -1,7 +1,11 @@
 package org.fulcrum.runtime.job.move;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import org.fulcrum.postal.codec.FrameReader;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.core.residency.LockRelease;
@@ -10,6 +14,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
+import org.fulcrum.runtime.wire.RecordCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,15 +27,17 @@ final class CopyPause {
 
     private final JobContext context;
     private final Job part;
-    private final FrozenCopy copy;
+    private final Path file;
     private volatile PauseState state;
 
     /** Reads the promises of an earlier runtime. */
     CopyPause(JobContext context, Job part, FrozenCopy copy) throws IOException {
         this.context = context;
         this.part = part;
-        this.copy = copy;
-        state = copy.readPause();
+        file = copy.directory().resolve("pause");
+        state = Files.exists(file)
+                ? RecordCodec.decode(PauseState.class, new FrameReader(Files.readAllBytes(file)))
+                : PauseState.RUNNING;
     }
 
     /** Notes that all processes of the copy are frozen. */
@@ -55,7 +62,8 @@ final class CopyPause {
     }
 
     private void store(PauseState next) throws IOException {
-        copy.storePause(next);
+        Path draft = Files.write(file.resolveSibling("new.pause"), RecordCodec.encode(PauseState.class, next));
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         state = next;
     }
 

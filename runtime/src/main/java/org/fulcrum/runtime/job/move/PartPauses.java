@@ -121,9 +121,11 @@ public record PartPauses(JobContext context, Handovers handovers) {
             } else if (answer == Answer.ABSENT) {
                 node = context.home().locate(request.jobId()).orElse(node);
             }
-            // The first part of a Slurm job begins its hibernation only after this refusal.
-            boolean isLate =
-                    System.nanoTime() - startDeadline > 0 || answer == Answer.RUNNING && part.isOfSlurm() && peer == 0;
+            // Such a first part begins its hibernation only after this refusal.
+            boolean isLate = System.nanoTime() - startDeadline > 0
+                    || answer == Answer.RUNNING
+                            && peer == 0
+                            && context.home().batchSystemOf(part).storesFirstPartLast();
             if (isLate) {
                 return Optional.of(Obstacle.LOCK.blocker(start
                         + (answer == Answer.RUNNING

@@ -196,6 +196,11 @@ final class SlurmParticipant implements BatchSystem, JobParticipant {
     }
 
     @Override
+    public boolean storesFirstPartLast() {
+        return true;
+    }
+
+    @Override
     public boolean hasWrittenLast(UserAgent agent, String path, long end) {
         return BatchProxy.find(self, job)
                 .filter(proxy -> SlurmOutput.hasNoOtherWriter(proxy, agent, path, end))
