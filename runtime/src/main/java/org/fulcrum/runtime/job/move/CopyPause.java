@@ -22,22 +22,32 @@ import org.slf4j.LoggerFactory;
  * Stores the {@link PauseState} of a frozen copy, and finds out when the locks of the other parts are back.
  * Thread-safe.
  */
-final class CopyPause {
+public final class CopyPause {
     private static final Logger LOG = LoggerFactory.getLogger(CopyPause.class);
+    private static final int VERSION = 1;
 
     private final JobContext context;
     private final Job part;
     private final Path file;
     private volatile PauseState state;
 
+    /** The content of the file. */
+    public record Stored(int version, PauseState state) {}
+
     /** Reads the promises of an earlier runtime. */
     CopyPause(JobContext context, Job part, FrozenCopy copy) throws IOException {
         this.context = context;
         this.part = part;
         file = copy.directory().resolve("pause");
-        state = Files.exists(file)
-                ? RecordCodec.decode(PauseState.class, new FrameReader(Files.readAllBytes(file)))
-                : PauseState.RUNNING;
+        state = Files.exists(file) ? read(file) : PauseState.RUNNING;
+    }
+
+    private static PauseState read(Path file) throws IOException {
+        Stored stored = RecordCodec.decode(Stored.class, new FrameReader(Files.readAllBytes(file)));
+        if (stored.version() != VERSION) {
+            throw new IOException("this release cannot read version " + stored.version() + " of " + file);
+        }
+        return stored.state();
     }
 
     /** Notes that all processes of the copy are frozen. */
@@ -62,7 +72,8 @@ final class CopyPause {
     }
 
     private void store(PauseState next) throws IOException {
-        Path draft = Files.write(file.resolveSibling("new.pause"), RecordCodec.encode(PauseState.class, next));
+        Path draft = Files.write(
+                file.resolveSibling("new.pause"), RecordCodec.encode(Stored.class, new Stored(VERSION, next)));
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         state = next;
     }
