@@ -311,7 +311,7 @@ public final class ScratchReturn {
                 && entry.size() == 0
                 && present.get().type() == S_IFREG
                 && present.get().size() == 0;
-        if (isReplaceable && !isKnown && old != null && hasOtherEnd(old, path, draft)) {
+        if (isReplaceable && !isKnown && hasOtherEnd(old == null ? 0 : old.size(), path, draft)) {
             String kept = withSuffix(path + BEFORE_RESTART);
             agent.require("renaming " + path, Nr.RENAME, path, kept);
             displaced.add(kept);
@@ -335,12 +335,12 @@ public final class ScratchReturn {
      * Returns whether different bytes were appended to a local file and to the job's version. Another program may have
      * written the local bytes, and they would have stayed in a run without a crash.
      */
-    private boolean hasOtherEnd(ScratchEntry old, String path, String draft) {
+    private boolean hasOtherEnd(long oldBytes, String path, String draft) {
         try (DescriptorPool pool = new DescriptorPool()) {
             int local = pool.add(agent.tryOpen(path, O_NONBLOCK | O_NOFOLLOW));
             int latest = pool.add(agent.tryOpen(draft, O_NONBLOCK | O_NOFOLLOW));
-            return old.size() > 0
-                    && FileCalls.haveSameStart(local, latest, old.size())
+            return local >= 0
+                    && FileCalls.haveSameStart(local, latest, oldBytes)
                     && !FileCalls.haveSameStart(
                             local, latest, FileStatus.of(local).size());
         }

@@ -165,10 +165,10 @@ class ProtectedPartsTest {
                 shared=$1; mkdir /tmp/${shared##*/}; cd /tmp/${shared##*/}
                 for name in appended rewritten removed renamed early late; do echo 1 >$name; done; touch $shared/ready$2
                 until [ -e $shared/go1 ]; do sleep 0.05; done
-                for name in appended rewritten removed renamed early late created; do echo 2 >>$name; done
+                for name in appended rewritten removed renamed early late created new; do echo 2 >>$name; done
                 echo x$RANDOM$(date +%N) >rewritten; mkdir directory; echo 2 >directory/file; touch $shared/done$2
                 until [ -e $shared/go ]; do sleep 0.05; done
-                for name in appended renamed early late created directory/file; do echo 3 >>$name; done
+                for name in appended renamed early late created new directory/file; do echo 3 >>$name; done
                 echo 3 >rewritten; rm removed; mv renamed target
                 END
                 ssh n2 bash $PWD/work.sh $PWD n2 & bash work.sh $PWD n1; wait
@@ -180,7 +180,7 @@ class ProtectedPartsTest {
             job.checkpoint();
             Files.writeString(job.file("go1"), "");
             job.awaitFile("done" + survivor);
-            lab.exec(survivor, "sh", "-c", "echo other >>$0/early", scratchOf(job))
+            lab.exec(survivor, "sh", "-c", "echo other | tee -a $0/early $0/new", scratchOf(job))
                     .requireSuccess();
             cutPower(failing);
             awaitRestart(job);
@@ -200,6 +200,8 @@ class ProtectedPartsTest {
                                     "target:1 2 3",
                                     "early:1 2 3",
                                     "early.before-restart." + id + ":1 2 other",
+                                    "new:2 3",
+                                    "new.before-restart." + id + ":2 other",
                                     "late:1 2 other",
                                     "late." + id + ":1 2 3")
                             .map(file -> file.split(":", -1))
