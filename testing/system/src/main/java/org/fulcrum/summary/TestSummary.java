@@ -61,10 +61,10 @@ public final class TestSummary {
         summary.addModules();
         summary.addSlowest(times);
         if (scope == Scope.FIRST_TIER && elapsed.compareTo(FIRST_TIER_LIMIT) > 0) {
-            summary.addWarning("the first tier", elapsed, FIRST_TIER_LIMIT);
+            summary.addOverrun("the first tier", elapsed, FIRST_TIER_LIMIT);
             summary.addGrowth(times);
         } else if (scope == Scope.ALL && elapsed.compareTo(ALL_LIMIT) > 0) {
-            summary.addWarning("the whole suite", elapsed, ALL_LIMIT);
+            summary.addOverrun("the whole suite", elapsed, ALL_LIMIT);
         }
         summary.addResult(elapsed, isBuilt);
         return summary;
@@ -102,8 +102,9 @@ public final class TestSummary {
         times.slowest(SLOWEST_CLASSES).forEach(name -> text.format("%7.1f  %s%n", times.secondsOf(name), name));
     }
 
-    private void addWarning(String tests, Duration elapsed, Duration limit) {
-        text.format("%nWARNING: %s took %s; its limit is %d min.%n", tests, describe(elapsed), limit.toMinutes());
+    private void addOverrun(String tests, Duration elapsed, Duration limit) {
+        text.format(
+                "%nOn this machine, %s took %s; its budget is %d min.%n", tests, describe(elapsed), limit.toMinutes());
     }
 
     private void addGrowth(ClassTimes times) throws IOException {

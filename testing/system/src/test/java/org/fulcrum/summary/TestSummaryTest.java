@@ -111,7 +111,7 @@ class TestSummaryTest {
     void warningNamesGrownAndNewClasses() throws IOException {
         write("target/class-times.txt", "20.0 A\n40.0 B\n65.0 C\n200.0 D\n2.5 Short\n30.0 New\n1.0 Small\n");
         String text = summary(Scope.FIRST_TIER, TOO_LONG);
-        assertTrue(text.contains("WARNING: the first tier took 16 min 5 s; its limit is 15 min."), text);
+        assertTrue(text.contains("the first tier took 16 min 5 s; its budget is 15 min."), text);
         assertTrue(text.contains("@SecondTier:\n  200.0  D (expected 80 s)\n   30.0  New (new)\n\n"), text);
     }
 
@@ -127,7 +127,7 @@ class TestSummaryTest {
     @CsvSource({"FIRST_TIER, 900, false", "FIRST_TIER, 901, true", "ALL, 7200, false", "ALL, 7201, true"})
     @CsvSource("SELECTION, 9000, false")
     void eachScopeHasItsOwnLimit(Scope scope, long seconds, boolean warns) throws IOException {
-        assertEquals(warns, summary(scope, Duration.ofSeconds(seconds)).contains("WARNING"));
+        assertEquals(warns, summary(scope, Duration.ofSeconds(seconds)).contains("its budget is"));
     }
 
     /** A class with tests of both JUnit and jqwik runs twice. */
