@@ -200,6 +200,7 @@ class ArchitectureTest {
                     RUNTIME + "job.barrier..",
                     RUNTIME + "job.increment..",
                     RUNTIME + "job.move..",
+                    RUNTIME + "job.records..",
                     RUNTIME + "job.service..",
                     RUNTIME + "job.store..")
             .should()
@@ -207,6 +208,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     RUNTIME + "job.increment..",
                     RUNTIME + "job.move..",
+                    RUNTIME + "job.records..",
                     RUNTIME + "job.service..",
                     RUNTIME + "job.store..",
                     RUNTIME + "core.residency..")

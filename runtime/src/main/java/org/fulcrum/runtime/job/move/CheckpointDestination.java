@@ -25,6 +25,7 @@ import org.fulcrum.runtime.job.increment.JobIncrements;
 import org.fulcrum.runtime.job.increment.PageIndex;
 import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.job.store.CheckpointDraft;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.CheckpointHome;

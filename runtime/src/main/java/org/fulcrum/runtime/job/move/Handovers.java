@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.job.records.MoveRecord;
+import org.fulcrum.runtime.job.records.MoveRecords;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.wire.RecordFiles;
 

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.job.examination.SharingProof;
 import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.job.store.AccountGroups;
 import org.fulcrum.runtime.job.store.FileVersions;
 import org.fulcrum.runtime.job.store.ImageDirectory;

@@ -14,6 +14,8 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.guest.MemoryPromises;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.image.ImageFormat;
+import org.fulcrum.runtime.job.records.MoveRecord;
+import org.fulcrum.runtime.job.records.MoveRecords;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.net.FrameStream;

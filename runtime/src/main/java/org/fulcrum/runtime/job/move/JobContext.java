@@ -25,6 +25,7 @@ import org.fulcrum.runtime.job.network.PartNetwork;
 import org.fulcrum.runtime.job.network.PartNetworks;
 import org.fulcrum.runtime.job.network.PartPeers;
 import org.fulcrum.runtime.job.protection.Guards;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.FileTarget;
 import org.fulcrum.runtime.job.holding.Relay;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.steps.MoveProgress;
 import org.fulcrum.runtime.platform.JobUser;

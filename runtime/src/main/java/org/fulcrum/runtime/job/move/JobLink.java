@@ -13,6 +13,7 @@ import org.fulcrum.runtime.job.image.Content;
 import org.fulcrum.runtime.job.image.Entries;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.ImageWriter;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.sys.Bandwidth;

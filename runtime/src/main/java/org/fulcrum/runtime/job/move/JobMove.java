@@ -30,6 +30,7 @@ import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.holding.CallerStreams;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.network.PartNetwork;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.ProcFs;

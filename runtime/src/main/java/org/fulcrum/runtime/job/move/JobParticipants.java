@@ -13,6 +13,7 @@ import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.container.ApptainerProcesses;
 import org.fulcrum.runtime.job.network.PartNetwork;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.mailbox.JobMailboxes;

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.protection.GuardRecord;
 import org.fulcrum.runtime.job.protection.Guards;
 import org.fulcrum.runtime.job.protection.SharedTracing;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.JobStore;

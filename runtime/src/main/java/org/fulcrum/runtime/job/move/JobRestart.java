@@ -14,6 +14,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.protection.RemovedFiles;
 import org.fulcrum.runtime.job.protection.Rollback;
 import org.fulcrum.runtime.job.protection.RollbackNotes;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.ImageDirectory;
 import org.fulcrum.runtime.job.store.JobStore;

@@ -30,6 +30,8 @@ import org.fulcrum.runtime.job.family.EarlyProcesses;
 import org.fulcrum.runtime.job.image.NumberedCodec;
 import org.fulcrum.runtime.job.increment.PageFileReader;
 import org.fulcrum.runtime.job.protection.RollbackNotes;
+import org.fulcrum.runtime.job.records.MoveRecord;
+import org.fulcrum.runtime.job.records.MoveRecords;
 import org.fulcrum.runtime.job.store.AccountGroups;
 import org.fulcrum.runtime.job.store.BlockObserver;
 import org.fulcrum.runtime.job.store.CheckpointHome;

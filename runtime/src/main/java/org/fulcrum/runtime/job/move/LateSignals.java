@@ -30,6 +30,8 @@ import org.fulcrum.runtime.job.caller.ShutdownSignals;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.job.copy.FrozenMember;
 import org.fulcrum.runtime.job.examination.JobInventory;
+import org.fulcrum.runtime.job.records.MoveRecord;
+import org.fulcrum.runtime.job.records.MoveRecords;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.proc.PidNamespace;
 import org.fulcrum.runtime.linux.proc.ProcFs;

@@ -14,6 +14,8 @@ import org.fulcrum.runtime.job.JobParticipant;
 import org.fulcrum.runtime.job.TcpSockets;
 import org.fulcrum.runtime.job.caller.Stub;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
+import org.fulcrum.runtime.job.records.MoveRecord;
+import org.fulcrum.runtime.job.records.MoveRecords;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.job.family.EarlyFamily;
 import org.fulcrum.runtime.job.holding.OpenFile;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.image.ImageFormat;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.net.FrameStream;

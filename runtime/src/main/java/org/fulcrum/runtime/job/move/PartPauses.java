@@ -19,6 +19,7 @@ import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.job.family.MemberWorkers;
 import org.fulcrum.runtime.job.network.PartNetwork;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.process.MoveFailed;

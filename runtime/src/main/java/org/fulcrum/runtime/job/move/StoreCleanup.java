@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.core.residency.JobHandover;
+import org.fulcrum.runtime.job.records.MoveRecord;
+import org.fulcrum.runtime.job.records.MoveRecords;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.linux.agent.UserAgent;

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.job.copy.HeadStart;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.holding.Relay;
 import org.fulcrum.runtime.job.holding.UsedFile;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.job.store.SealedWriter;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;

@@ -17,7 +17,7 @@ import org.fulcrum.runtime.job.move.Handovers;
 import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
-import org.fulcrum.runtime.job.move.MoveRecord;
+import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.slf4j.Logger;

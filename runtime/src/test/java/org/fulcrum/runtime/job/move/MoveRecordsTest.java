@@ -18,6 +18,8 @@ import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.copy.FrozenCopy;
 import org.fulcrum.runtime.job.holding.FileLock;
+import org.fulcrum.runtime.job.records.MoveRecord;
+import org.fulcrum.runtime.job.records.MoveRecords;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.linux.agent.ProcessId;

@@ -2,7 +2,6 @@ package org.fulcrum.lab.mpi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;

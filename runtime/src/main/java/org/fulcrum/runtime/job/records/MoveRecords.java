@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.move;
+package org.fulcrum.runtime.job.records;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public final class MoveRecords {
         byId.put(record.moveId(), record);
     }
 
-    Collection<MoveRecord> all() {
+    public Collection<MoveRecord> all() {
         return byId.values();
     }
 
@@ -72,7 +72,7 @@ public final class MoveRecords {
     }
 
     /** Returns the facts about the copy that a resume replaces in place; empty for any other arrival. */
-    Optional<MoveRecord.Copy> originalOf(MoveRecord arrival) {
+    public Optional<MoveRecord.Copy> originalOf(MoveRecord arrival) {
         return get(arrival.image())
                 .filter(stored -> stored.isInPlace()
                         && stored.job().epoch() + 1 == arrival.job().epoch()
@@ -130,7 +130,7 @@ public final class MoveRecords {
      * Returns the last arrival or departure of the jobs that have moved within 5 minutes before the newest record,
      * unless they have ended here. The list of jobs forgets a job after 7 days, so older records do not count.
      */
-    List<MoveRecord> latestOutcomes() {
+    public List<MoveRecord> latestOutcomes() {
         long since = Math.max(
                 all().stream().mapToLong(this::storedMillis).max().orElse(0) - LATEST.toMillis(),
                 System.currentTimeMillis() - LISTED.toMillis());
@@ -142,7 +142,7 @@ public final class MoveRecords {
     }
 
     /** Returns the last departure of each job that has not come back, the oldest one first. */
-    List<MoveRecord> lastDepartures() {
+    public List<MoveRecord> lastDepartures() {
         Map<String, MoveRecord> lastByJob = new HashMap<>();
         all().stream()
                 .filter(r -> r.state() == JobHandover.RUNNING || r.state() == JobHandover.LEFT)
@@ -154,7 +154,7 @@ public final class MoveRecords {
                 .toList();
     }
 
-    long storedMillis(MoveRecord record) {
+    public long storedMillis(MoveRecord record) {
         return files.fileOf(record.moveId()).toFile().lastModified();
     }
 

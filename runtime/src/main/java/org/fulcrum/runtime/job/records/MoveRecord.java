@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.move;
+package org.fulcrum.runtime.job.records;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ public record MoveRecord(
             List<InPlace> inPlace,
             String survivorsHome,
             List<String> mailboxes) {
-        static Copy of(ProcessId keeper, List<FrozenCopy.Locks> locks) {
+        public static Copy of(ProcessId keeper, List<FrozenCopy.Locks> locks) {
             return new Copy(
                     keeper,
                     locks,
@@ -129,7 +129,7 @@ public record MoveRecord(
         }
 
         /** Returns the facts about the copy that replaces this copy in place. */
-        Copy rebuiltAs(ProcessId newKeeper, List<FrozenCopy.Locks> newLocks) {
+        public Copy rebuiltAs(ProcessId newKeeper, List<FrozenCopy.Locks> newLocks) {
             return new Copy(newKeeper, newLocks, 0, scratch, List.of(), "", List.of(), boot, inPlace, "", List.of());
         }
     }
@@ -141,7 +141,7 @@ public record MoveRecord(
         }
     }
 
-    MoveRecord with(JobHandover next) {
+    public MoveRecord with(JobHandover next) {
         return new MoveRecord(moveId, next, peer, job, user, terms, copy, image);
     }
 
@@ -164,16 +164,16 @@ public record MoveRecord(
     }
 
     /** Returns whether the job has left its first home, where its first process must then stand in for it. */
-    boolean leavesFirstHome() {
+    public boolean leavesFirstHome() {
         return state == JobHandover.LEFT && job.keeperPid() == 0;
     }
 
     /** Returns a new id for a move of a job. */
-    static String newId(String jobId) {
+    public static String newId(String jobId) {
         return jobId + "-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
     }
 
-    Pumps.Owner pumpOwner() {
+    public Pumps.Owner pumpOwner() {
         return new Pumps.Owner(moveId, job, user);
     }
 
