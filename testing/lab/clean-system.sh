@@ -42,6 +42,6 @@ unshare --mount --pid --fork --kill-child bash -ec '
   pivot_root . mnt
   cd /srv/fulcrum
   umount --lazy /mnt
-  PATH=/usr/sbin:/usr/bin update-ca-certificates >/dev/null
+  report=$(PATH=/usr/sbin:/usr/bin update-ca-certificates 2>&1) || { echo "$report" >&2; exit 1; }
   env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin sh -ec "$1"
   exit' "$system" "${2:-./fulcrum demo --once; ./fulcrum test}"
