@@ -154,7 +154,7 @@ class ArchitectureTest {
     static final ArchRule ROOT_USES_ONLY_TRUSTED_PATHS = classes()
             .that()
             .resideInAPackage(RUNTIME + ".")
-            .should(new TrustedPaths(Path.of("src/main/java"), TrustedPaths.read(TrustedPaths.LIST)))
+            .should(new TrustedPaths(Path.of("src/main/java"), TrustedPaths.readList()))
             .because("a path that a user can influence needs a UserAgent or a PinnedFile");
 
     @ArchTest

@@ -6,7 +6,9 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -27,8 +30,7 @@ import org.fulcrum.runtime.linux.agent.UserAgent;
  * file by its path, and may run as root. Calls of a {@link UserAgent} and lookups of a status do not count.
  */
 final class TrustedPaths extends ArchCondition<JavaClass> {
-    static final Path LIST = Path.of("src/test/resources/trusted-paths.txt");
-
+    private static final String LIST = "trusted-paths.txt";
     private static final String RUNTIME = "org.fulcrum.runtime.";
     private static final Pattern PATH_METHOD = Pattern.compile(String.join(
             "|",
@@ -58,7 +60,16 @@ final class TrustedPaths extends ArchCondition<JavaClass> {
                         words -> listed.put(RUNTIME + words.getFirst(), new TreeSet<>(words.subList(1, words.size()))));
     }
 
-    static String read(Path file) {
+    /** Reads a resource, because Maven discovers the tests in another working directory. */
+    static String readList() {
+        try (InputStream list = Objects.requireNonNull(TrustedPaths.class.getResourceAsStream("/" + LIST))) {
+            return new String(list.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String read(Path file) {
         try {
             return Files.readString(file);
         } catch (IOException e) {

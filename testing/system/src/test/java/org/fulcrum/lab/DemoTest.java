@@ -69,6 +69,7 @@ class DemoTest {
         builder.environment().put("FULCRUM_JAVA_HOME", System.getProperty("java.home"));
         String output = Lab.awaitResult(builder.start(), Duration.ofMinutes(8)).requireSuccess();
         assertTrue(output.matches("(?s).*n3 has lost its power.*step 12: the sum is 78\n[^\n]* errors=0\n.*"), output);
+        assertTrue(output.contains("as if it had run once:\nstep 1: "), output);
         assertFalse(output.matches("(?is).*(warning:|not found|has not stored).*"), output);
     }
 
