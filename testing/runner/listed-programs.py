@@ -54,8 +54,9 @@ def below_usr(path):
 
 def alternative_links(files):
     """Yields links such as awk, each with the best target among the files."""
-    for line in output("update-alternatives", "--get-selections").splitlines():
-        head, *choices = output("update-alternatives", "--query", line.split()[0]).split("\n\n")
+    # Below another call of this script, update-alternatives would warn of each hidden program.
+    for line in output("update-alternatives", "--quiet", "--get-selections").splitlines():
+        head, *choices = output("update-alternatives", "--quiet", "--query", line.split()[0]).split("\n\n")
         links = parse_alternative(head, "Link")
         choices.sort(key=lambda choice: -int(re.search(r"^Priority: (.*)", choice, re.M)[1]))
         for targets in (parse_alternative(choice, "Alternative") for choice in choices):
