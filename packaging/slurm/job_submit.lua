@@ -156,7 +156,7 @@ local function are_exceptions(text, work_dir)
     return count > 0
 end
 
--- What users can ask for, with a variable or with an option in a #FULCRUM line. `accepts` checks the value of the
+-- The requests that users make with a variable or with an option in a #FULCRUM line. `accepts` checks the value of the
 -- variable, and `form` describes it. `loss` is the result without the proxy.
 local wishes = {
     {option = "protect", variable = "FULCRUM_PROTECT", accepts = is_interval,

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the copy of a part has promised to the other parts of its job: it does not run until their locks are back.
+ * The promises of a copy to the other parts of its job. The copy does not run until their locks are back.
  *
  * @param isHibernation whether the copy is on its way into the checkpoint directory
  * @param releases the moves of other parts for which the copy waits

@@ -37,7 +37,7 @@ public record PartPauses(JobContext context, Handovers handovers) {
 
     private static final long POLL_NANOS = 50_000_000;
 
-    /** What a node reports about a part that must pause. */
+    /** The answer of a node about a part that must pause. */
     public enum Answer {
         /** The part does not run before the end of the release. After a trial, nothing speaks against a pause. */
         PAUSED,
