@@ -239,7 +239,8 @@ cut_the_power_below_a_job() {
   say 'the job has restarted from its checkpoint, and its files are as if it had run once:'
   # mpirun and its child both set the child's process group. If the child is quicker, mpirun reports a harmless failure.
   grep -v 'setpgid(.*) failed in parent' "$sum_directory/sum.txt"
-  [ "$(cat "$sum_directory/sum") $(grep -c '^step ' "$sum_directory/sum.txt")" = '78 12' ] || die 'the files of the protected job are wrong'
+  [ "$(cat "$sum_directory/sum") $(grep -cE '^(step |round_trips: )' "$sum_directory/sum.txt")" = '78 13' ] ||
+    die 'the files of the protected job are wrong'
   "$lab" on n3
 }
 
