@@ -306,23 +306,24 @@ public final class Requeues implements JobTransport {
             Runnable freeRoom)
             throws OperatorException {
         NextAllocation next;
-        boolean hasPlugin;
+        Ticket ticket;
+        long now;
         try {
             next = NextAllocation.choose(context, check, leavingNode, request);
-            hasPlugin = cluster.settings().get(Duration.ofMinutes(1)).hasLuaPlugin();
+            now = context.clock().epochMillis();
+            ticket = ticket(check, next.target().equals(Job.STORAGE), options.cause(), now)
+                    .keptUntil(next.keepsRoom() ? now / 1000 + request.keepSeconds() : 0);
+            // Only the plugin keeps the owner from enlarging a job that waits ahead of the queue.
+            if (ticket.goesFirst()
+                    && !cluster.settings().get(Duration.ofMinutes(1)).hasLuaPlugin()) {
+                ticket = ticket.without(Ticket.Flag.FIRST).keptUntil(0);
+                warnings.accept(Obstacle.SLURM.warning(
+                        "if the job is stored, it queues like a new job, because Slurm runs without Fulcrum's plugin"));
+            }
         } catch (OperatorException | IOException obstacle) {
             return new MoveResult.Refused(List.of(blocker(obstacle)));
         }
         String target = next.target();
-        long now = context.clock().epochMillis();
-        Ticket ticket = ticket(check, target.equals(Job.STORAGE), options.cause(), now)
-                .keptUntil(next.keepsRoom() ? now / 1000 + request.keepSeconds() : 0);
-        // Only the plugin keeps the owner from enlarging a job that waits ahead of the queue.
-        if (!hasPlugin && ticket.goesFirst()) {
-            ticket = ticket.without(Ticket.Flag.FIRST).keptUntil(0);
-            warnings.accept(Obstacle.SLURM.warning(
-                    "if the job is stored, it queues like a new job, because Slurm runs without Fulcrum's plugin"));
-        }
         RequeueRecord record =
                 check.firstRecord(target, ticket, !request.placeholder().isEmpty(), now);
         Runnable afterReservation = () -> {
