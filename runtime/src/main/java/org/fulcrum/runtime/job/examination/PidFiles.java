@@ -59,7 +59,8 @@ public final class PidFiles {
 
     /**
      * Warns of the first such file. Checks at most 500 entries: in the working directories, in the directories of
-     * written files, among the scratch files, and in subdirectories that have changed since the job's start.
+     * written files, among the scratch files, and in subdirectories that have changed since the job's start. Does not
+     * enter mount points, such as /proc.
      */
     public void check(List<ScratchEntry> scratch) {
         Set<String> directories = new LinkedHashSet<>();
@@ -106,7 +107,10 @@ public final class PidFiles {
         if (status == null || !agent.owns(status) || status.modifiedNanos() < sinceNanos) {
             return false;
         }
-        if (status.type() == S_IFDIR) {
+        if (status.type() == S_IFDIR
+                && FileStatus.of(agent, FileCalls.parent(path))
+                        .filter(parent -> parent.device() == status.device())
+                        .isPresent()) {
             addEntries(path, open);
         }
         String text = switch (status.type()) {
