@@ -104,6 +104,7 @@ public final class NodeReboots implements AutoCloseable {
     public void start() {
         host.watchReservation();
         roles.follow();
+        roles.catchUp();
     }
 
     private void followEnd() {

@@ -25,7 +25,7 @@ final class RebootRoles {
     private boolean isClosed;
     private volatile long heardMillis;
 
-    /** {@code onEnd} follows the end of a reboot that this node has led. */
+    /** {@code onEnd} follows the end of a reboot that this node has led, and the answer to {@link #catchUp}. */
     RebootRoles(RebootRequests requests, PlanStore store, Supplier<Duration> timeout, Runnable onEnd) {
         this.requests = requests;
         this.store = store;
@@ -59,15 +59,34 @@ final class RebootRoles {
         }
     }
 
-    private void askLeader() {
+    /** Asks the leader until it answers, because the reboot may have ended while this node was off. Does not block. */
+    synchronized void catchUp() {
+        if (!isClosed
+                && store.get()
+                        .filter(plan -> !plan.hasEnded() && !plan.leader().equals(self))
+                        .isPresent()) {
+            SystemWork.INSTANCE.schedule(STANDBY_INTERVAL, () -> {
+                if (askLeader()) {
+                    onEnd.run();
+                } else {
+                    catchUp();
+                }
+            });
+        }
+    }
+
+    /** Returns true if the leader has answered. */
+    private boolean askLeader() {
         try {
             Optional<RebootPlan> current = store.get().flatMap(plan -> requests.planOf(plan.leader()));
             if (current.isPresent()) {
                 heardMillis = SystemWork.INSTANCE.millis();
                 RebootPlan unusedLatest = store.merge(current.get());
             }
+            return current.isPresent();
         } catch (IOException e) {
             LOG.debug("the copy of the rolling reboot stays as it is", e);
+            return false;
         }
     }
 
