@@ -309,8 +309,11 @@ static bool is_mount_point(int directory, const char *name)
 
 static void find_name(struct target *target, pid_t tid, int directory, const char *name)
 {
-	if (fstatat(directory, name, &target->status, AT_SYMLINK_NOFOLLOW) != 0)
+	if (fstatat(directory, name, &target->status, AT_SYMLINK_NOFOLLOW) != 0) {
 		target->status = (struct stat){0};
+		if (errno == ENOTDIR) /* the job's call fails too */
+			return;
+	}
 	target->is_pipe = S_ISFIFO(target->status.st_mode);
 	/* A container can bind a single file, whose directory is another one on the node. */
 	if (S_ISREG(target->status.st_mode) && is_mount_point(directory, name))
