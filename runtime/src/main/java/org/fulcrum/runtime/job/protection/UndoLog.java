@@ -87,7 +87,7 @@ final class UndoLog implements AutoCloseable {
     }
 
     /** Returns the record at a position; empty if it is incomplete. */
-    Optional<UndoRecord> at(long position) {
+    Optional<UndoRecord> at(long position) throws JobRefused {
         ByteBuffer head = ByteBuffer.wrap(Arrays.copyOf(read(position, headBytes), HEAD_BYTES))
                 .order(ByteOrder.LITTLE_ENDIAN);
         int checksum = head.getInt();
@@ -109,7 +109,7 @@ final class UndoLog implements AutoCloseable {
         if (rest.length < pathBytes + dataBytes || (int) found.getValue() != checksum) {
             return Optional.empty();
         }
-        return Optional.of(new UndoRecord(
+        UndoRecord record = new UndoRecord(
                 position,
                 KINDS.get(kind - 1),
                 new String(rest, 0, pathBytes, StandardCharsets.ISO_8859_1),
@@ -118,7 +118,12 @@ final class UndoLog implements AutoCloseable {
                 head.getLong(),
                 head.getLong(),
                 head.getLong(),
-                Arrays.copyOfRange(rest, pathBytes, rest.length)));
+                Arrays.copyOfRange(rest, pathBytes, rest.length));
+        if (!record.hasValidPaths()) {
+            throw new JobRefused(
+                    Obstacle.STORAGE, path + " is damaged: invalid path in the record at byte " + position);
+        }
+        return Optional.of(record);
     }
 
     private byte[] read(long position, int bytes) {

@@ -61,6 +61,20 @@ record UndoRecord(
         return new String(data, StandardCharsets.ISO_8859_1);
     }
 
+    /** Returns false for paths that no guard writes. The job's user can forge records. */
+    boolean hasValidPaths() {
+        return isAbsolute(path)
+                && switch (kind) {
+                    case RENAMED, LINKED, UNLINKED -> isAbsolute(text());
+                    case REMOVED -> !text().contains("\0");
+                    default -> true;
+                };
+    }
+
+    private static boolean isAbsolute(String path) {
+        return path.startsWith("/") && !path.contains("\0");
+    }
+
     /** Returns whether the record concerns only the bytes or the status of a regular file. */
     boolean isOfContent() {
         return kind == Kind.BYTES || kind == Kind.CLONED || kind == Kind.STATUS && (mode & S_IFMT) == S_IFREG;
