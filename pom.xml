@@ -17,6 +17,7 @@
 
     <modules>
         <module>testing/support</module>
+        <module>testing/runner</module>
         <module>postal</module>
         <module>native-btl</module>
         <module>runtime</module>
@@ -68,6 +69,7 @@
         <atlantafx.version>2.1.0</atlantafx.version>
         <ikonli.version>12.4.0</ikonli.version>
 
+        <surefire.version>3.6.1</surefire.version>
         <junit.version>5.14.4</junit.version>
         <jqwik.version>1.10.1</jqwik.version>
         <archunit.version>1.5.0</archunit.version>
@@ -83,10 +85,9 @@
         <!-- Tests with @SecondTier run only with -Dfulcrum.test.all=true, or if -Dtest selects them. -->
         <left.out.tier>second-tier</left.out.tier>
         <left.out.tags>${left.out.lab},${left.out.window},${left.out.tier}</left.out.tags>
-        <!-- Number of JVMs that run test classes at the same time. Modules whose tests often wait and share nothing use
+        <!-- Number of JVMs in which plain `mvn` runs test classes. Modules whose tests often wait and share nothing use
              more than one. -->
         <test.jvms>1</test.jvms>
-        <window.jvms>1</window.jvms>
         <!-- Modules whose tests compute little switch off the second compiler, which would cost more than it saves. -->
         <surefire.jit.options />
         <surefire.module.options />
@@ -331,7 +332,7 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-surefire-plugin</artifactId>
-                    <version>3.6.1</version>
+                    <version>${surefire.version}</version>
                     <configuration>
                         <forkCount>${test.jvms}</forkCount>
                         <argLine>${surefire.jvm.options} ${surefire.jit.options} ${surefire.module.options}</argLine>
@@ -567,30 +568,40 @@
             </properties>
         </profile>
         <profile>
-            <!-- `./fulcrum test` starts a display for each JVM. Its number is this prefix and that of the JVM. -->
-            <id>displays</id>
-            <activation>
-                <property>
-                    <name>display.prefix</name>
-                </property>
-            </activation>
+            <!-- `./fulcrum test` runs the tests with the module testing/runner. Maven only describes their JVMs. -->
+            <id>test-runner</id>
             <properties>
-                <window.jvms>2</window.jvms>
+                <skipTests>true</skipTests>
             </properties>
             <build>
-                <pluginManagement>
-                    <plugins>
-                        <plugin>
-                            <groupId>org.apache.maven.plugins</groupId>
-                            <artifactId>maven-surefire-plugin</artifactId>
-                            <configuration>
-                                <environmentVariables>
-                                    <DISPLAY>:${display.prefix}${surefire.forkNumber}</DISPLAY>
-                                </environmentVariables>
-                            </configuration>
-                        </plugin>
-                    </plugins>
-                </pluginManagement>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>describe-test-jvm</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <toolchain>none</toolchain>
+                                    <executable>printf</executable>
+                                    <classpathScope>test</classpathScope>
+                                    <outputFile>${project.build.directory}/test-jvm.txt</outputFile>
+                                    <arguments>
+                                        <argument>%s\n</argument>
+                                        <argument>${surefire.jvm.options} ${surefire.jit.options} ${surefire.module.options}</argument>
+                                        <classpath />
+                                        <argument>-Dfulcrum.test.launchJvm=${launch.jvm}</argument>
+                                        <argument>-Dfulcrum.test.repository=${maven.multiModuleProjectDirectory}</argument>
+                                    </arguments>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
             </build>
         </profile>
     </profiles>

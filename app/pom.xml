@@ -13,7 +13,6 @@
     <description>The console: shell, connection, preferences.</description>
 
     <properties>
-        <test.jvms>${window.jvms}</test.jvms>
         <surefire.jit.options>-XX:TieredStopAtLevel=1</surefire.jit.options>
     </properties>
 

@@ -8,10 +8,9 @@ set -euo pipefail
 readonly java=$1 class_path=$2 cache=$3
 
 rm -f "$cache"
-exec {ready}< <(exec Xvfb -displayfd 1 -screen 0 1600x1000x24 -nolisten tcp 2>/dev/null)
-readonly xvfb=$!
-trap 'kill "$xvfb"' EXIT
-read -r -t 60 display <&"$ready" || { echo 'train-console.sh: Xvfb did not start' >&2 && exit 1; }
-DISPLAY=:$display timeout 300 "$java" "@${BASH_SOURCE[0]%/*}/jvm/console.options" -XX:AOTCacheOutput="$cache" \
+# shellcheck source=packaging/xvfb.sh
+source "${BASH_SOURCE[0]%/*}/xvfb.sh"
+start_xvfb || { echo 'train-console.sh: Xvfb did not start' >&2 && exit 1; }
+timeout 300 "$java" "@${BASH_SOURCE[0]%/*}/jvm/console.options" -XX:AOTCacheOutput="$cache" \
   -cp "$class_path" org.fulcrum.app.gallery.ConsoleProbe 48 200 first-map
 chmod 644 "$cache"

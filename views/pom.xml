@@ -13,7 +13,6 @@
     <description>The console's screens, one View, Model and Controller each.</description>
 
     <properties>
-        <test.jvms>${window.jvms}</test.jvms>
         <surefire.jit.options>-XX:TieredStopAtLevel=1</surefire.jit.options>
     </properties>
 

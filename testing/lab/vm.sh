@@ -27,6 +27,9 @@ readonly emulation=(-accel 'tcg,thread=multi' -cpu "max,-avx2,-bmi2,-mpx,-erms${
 
 prepare() {
   local version unpacked
+  mkdir -p "$boot"
+  exec 8>"$boot/lock"
+  flock 8
   if [ "$boot/initrd" -nt "$here/vm-boot.sh" ] && [ "$boot/initrd" -nt "$here/vm.sh" ]; then return; fi
   unpacked=$(mktemp -d)
   # shellcheck disable=SC2064
@@ -39,7 +42,7 @@ prepare() {
   dpkg -x "$unpacked"/*.deb "$unpacked"
   version=$(ls "$unpacked/lib/modules")
   depmod -b "$unpacked" "$version"
-  mkdir -p "$boot" "$unpacked/initrd"/{bin,modules,proc,root}
+  mkdir -p "$unpacked/initrd"/{bin,modules,proc,root}
   cp "$(command -v busybox)" "$unpacked/initrd/bin/"
   install -m 755 "$here/vm-boot.sh" "$unpacked/initrd/init"
   gather_modules "$unpacked/lib/modules/$version" "$unpacked/initrd/modules"

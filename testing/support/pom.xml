@@ -11,18 +11,13 @@
 
     <artifactId>testing</artifactId>
     <name>Fulcrum testing</name>
-    <description>The tier, the seed and the times of a test run, for the tests of all modules.</description>
+    <description>The tags and the settings of a test run, for the tests of all modules.</description>
 
     <!-- With the scope "provided", a module gets only those test engines that it declares itself. -->
     <dependencies>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter-api</artifactId>
-            <scope>provided</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.junit.platform</groupId>
-            <artifactId>junit-platform-launcher</artifactId>
             <scope>provided</scope>
         </dependency>
         <dependency>

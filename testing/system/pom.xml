@@ -15,7 +15,6 @@
 
     <properties>
         <surefire.jit.options>-XX:TieredStopAtLevel=1</surefire.jit.options>
-        <waiting.jvms>3</waiting.jvms>
     </properties>
 
     <dependencies>
@@ -78,48 +77,12 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
+                    <!-- testing/runner/run-tests.sh sets the same variables, and gives the reasons. -->
                     <environmentVariables>
-                        <!-- Without the warm-up, the start of a node takes less than half of the processor time. -->
                         <FULCRUM_LAB_WARM_UP>no</FULCRUM_LAB_WARM_UP>
-                        <!-- Tests fork processes with threads on purpose. Python warns about that since 3.12. -->
                         <PYTHONWARNINGS>ignore:This process:DeprecationWarning</PYTHONWARNINGS>
                     </environmentVariables>
-                    <systemPropertyVariables>
-                        <!-- Maven drops a value that consists only of this placeholder. -->
-                        <fulcrum.test.jvm>0${surefire.forkNumber}</fulcrum.test.jvm>
-                    </systemPropertyVariables>
                 </configuration>
-                <executions>
-                    <execution>
-                        <id>default-test</id>
-                        <configuration>
-                            <excludedGroups>${left.out.tags},tolerates-load,mostly-waits</excludedGroups>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <!-- Classes with @ToleratesLoad run two at a time, after the classes that run alone. -->
-                        <id>two-at-a-time</id>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <excludedGroups>${left.out.tags},!tolerates-load</excludedGroups>
-                            <forkCount>2</forkCount>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <!-- Classes with @MostlyWaits run last. Maven reuses the numbers of their JVMs, and only the
-                             numbers 1 and 2 have a display. -->
-                        <id>mostly-waiting</id>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <excludedGroups>${left.out.tags},!mostly-waits</excludedGroups>
-                            <forkCount>${waiting.jvms}</forkCount>
-                        </configuration>
-                    </execution>
-                </executions>
             </plugin>
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
@@ -146,19 +109,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- With cgroup v2, only one lab can have Slurm. -->
-            <id>cgroup-v2</id>
-            <activation>
-                <file>
-                    <exists>/sys/fs/cgroup/cgroup.controllers</exists>
-                </file>
-            </activation>
-            <properties>
-                <waiting.jvms>1</waiting.jvms>
-            </properties>
-        </profile>
-    </profiles>
 </project>

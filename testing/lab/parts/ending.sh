@@ -3,6 +3,7 @@
 
 # Ends the lab when a process has ended. A process that was killed with SIGKILL could not do this itself.
 end_lab_with() { # PID
+  echo "$1" >"$state/owner"
   # shellcheck disable=SC2016
   setsid sh -c 'tail --pid="$0" --follow /dev/null; exec "$@"' "$1" "$here/lab.sh" --name "$lab" down \
     </dev/null >/dev/null 2>&1 9>&- &

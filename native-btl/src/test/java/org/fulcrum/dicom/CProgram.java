@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.fulcrum.testing.NativeCode;
 
 /**
  * A compiled test program from {@code src/test/c}, linked with the DiCOM library.
@@ -22,8 +23,7 @@ record CProgram(Path file) {
     /** Compiles all source files whose names begin with the name of the program. */
     static CProgram compile(String name, Path directory) throws IOException, InterruptedException {
         Path file = directory.resolve(name);
-        List<String> gcc = new ArrayList<>(List.of("gcc", "-O2", "-std=gnu11", "-Wall", "-Wextra", "-Werror", "-o"));
-        gcc.add(file.toString());
+        List<String> gcc = NativeCode.compileCommand(file);
         gcc.addAll(sources("src/test/c", name + "*.c"));
         gcc.addAll(library());
         assertEquals(new Result(0, ""), run(gcc));

@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.fulcrum.testing.NativeCode;
+import org.fulcrum.testing.Sanitized;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the library in C between processes on one node, and on two nodes that are simulated with directories. */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Sanitized
 class DicomTest {
     private static final long MAX_IDLE_MICROS = 100_000;
     private static final int FLOOD_MESSAGES =
@@ -49,8 +51,7 @@ class DicomTest {
 
     @BeforeAll
     void compile() throws IOException, InterruptedException {
-        List<String> gcc = new ArrayList<>(List.of("gcc", "-O2", "-std=gnu11", "-Wall", "-Wextra", "-Werror", "-o"));
-        gcc.add(program());
+        List<String> gcc = NativeCode.compileCommand(Path.of(program()));
         for (String part : List.of("", "_carry", "_lanes", "_messages", "_move", "_storm")) {
             gcc.add("src/test/c/dicoms" + part + ".c");
         }

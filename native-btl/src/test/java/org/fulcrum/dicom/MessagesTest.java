@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.fulcrum.dicom.CProgram.Result;
+import org.fulcrum.testing.Sanitized;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Sanitized
 class MessagesTest {
     private static final long MAX_WAITING_MICROS = 100_000;
     private static final int MESSAGES = 1000; // from each sender

@@ -20,6 +20,8 @@ import org.fulcrum.postal.ring.RingConsumer;
 import org.fulcrum.postal.ring.RingException;
 import org.fulcrum.postal.ring.RingMemory;
 import org.fulcrum.postal.ring.RingProducer;
+import org.fulcrum.testing.NativeCode;
+import org.fulcrum.testing.Sanitized;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the ring in C with the golden vectors, and together with the ring in Java in the same memory. */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Sanitized
 class RingsTest {
     private static final Path VECTORS = Path.of("../postal/src/test/resources/org/fulcrum/postal/ring/rings.txt")
             .toAbsolutePath();
@@ -44,17 +47,9 @@ class RingsTest {
 
     @BeforeAll
     void compile() throws Exception {
-        Process gcc = start(
-                "gcc",
-                "-O2",
-                "-std=gnu11",
-                "-Wall",
-                "-Wextra",
-                "-Werror",
-                "-o",
-                program(),
-                "src/test/c/rings.c",
-                "dicom/ring.c");
+        List<String> command = NativeCode.compileCommand(Path.of(program()));
+        command.addAll(List.of("src/test/c/rings.c", "dicom/ring.c"));
+        Process gcc = start(command.toArray(String[]::new));
         assertEquals("", new String(gcc.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
         assertEquals(0, gcc.waitFor());
     }

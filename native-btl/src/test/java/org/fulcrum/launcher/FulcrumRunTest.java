@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.fulcrum.launcher.FakeNode.Run;
+import org.fulcrum.testing.NativeCode;
+import org.fulcrum.testing.Sanitized;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the launcher fulcrum-run with a fake node. */
+@Sanitized
 class FulcrumRunTest {
-    private static final String LAUNCHER = "target/native/fulcrum-run";
+    private static final String LAUNCHER = NativeCode.program("fulcrum-run").toString();
 
     @TempDir
     Path directory = Path.of("");

@@ -8,10 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.launcher.FakeNode.Run;
+import org.fulcrum.testing.NativeCode;
+import org.fulcrum.testing.Sanitized;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the command fulcrum-self and the library libfulcrum with a fake node. */
+@Sanitized
 class FulcrumSelfTest {
     private static final Path BUILT = Path.of("target/native");
     private static final Path PROGRAM = Path.of("src/test/c/asks.c");
@@ -22,7 +25,7 @@ class FulcrumSelfTest {
     Path directory = Path.of("");
 
     private static Run self(FakeNode node, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(BUILT.resolve("fulcrum-self") + ""));
+        List<String> command = new ArrayList<>(List.of(NativeCode.program("fulcrum-self") + ""));
         command.addAll(List.of(arguments));
         return node.run(command);
     }

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.testing.NativeCode;
+import org.fulcrum.testing.Sanitized;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,8 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the proxy of batch scripts with a fake node. */
 @Tag("native-btl.slurm")
+@Sanitized
 class FulcrumSlurmTest {
-    private static final Path PROGRAM = Path.of("target/native/fulcrum-slurm").toAbsolutePath();
+    private static final Path PROGRAM = NativeCode.program("fulcrum-slurm");
 
     @TempDir
     Path directory = Path.of("");

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import org.fulcrum.testing.NativeCode;
+import org.fulcrum.testing.Sanitized;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what fulcrum-mpirun does for the mpirun of each MPI. A script that prints its arguments plays the mpirun. */
+@Sanitized
 class RecognitionTest {
     private static final String HYDRA = "HYDRA build details:";
 
@@ -26,8 +29,8 @@ class RecognitionTest {
     /** Copies the launchers, because a build has components only for the Open MPI of its system. */
     RecognitionTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        launcher = Files.copy(Path.of("target/native/fulcrum-mpirun"), directory.resolve("fulcrum-mpirun"));
-        Files.copy(Path.of("target/native/fulcrum-run"), directory.resolve("fulcrum-run"));
+        launcher = Files.copy(NativeCode.program("fulcrum-mpirun"), directory.resolve("fulcrum-mpirun"));
+        Files.copy(NativeCode.program("fulcrum-run"), directory.resolve("fulcrum-run"));
         Files.createDirectory(directory.resolve("openmpi"));
     }
 

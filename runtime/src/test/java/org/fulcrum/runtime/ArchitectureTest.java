@@ -25,7 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.Marker;
 
 /** Checks the dependencies between the packages of the runtime. */
-@AnalyzeClasses(packages = "org.fulcrum", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = {"org.fulcrum.runtime", "org.fulcrum.postal"},
+        importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ALL_PACKAGES = "org.fulcrum..";
     private static final String RUNTIME = "org.fulcrum.runtime.";

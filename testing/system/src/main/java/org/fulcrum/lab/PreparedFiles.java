@@ -1,29 +1,32 @@
 package org.fulcrum.lab;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
- * Files that are created once per JVM and then copied to each lab. Compiling them again for each lab would take longer
- * than most tests. Thread-safe.
+ * Files that are created once per test run, or else once per JVM. Compiling programs again for each lab would take
+ * longer than most tests. Thread-safe.
  */
-final class PreparedFiles {
-    private static final Map<String, Path> PREPARED = new TreeMap<>();
+public final class PreparedFiles {
+    private static final String SCRATCH_PROPERTY = "fulcrum.test.scratch";
 
     private PreparedFiles() {}
 
     /** Creates the files in an empty directory. */
-    interface Maker {
+    public interface Maker {
         void make(Path directory) throws IOException;
     }
 
     /**
-     * Copies files to a directory. Creates the files first, if this JVM has not created them yet.
+     * Copies files to a directory. Creates the files first, if they do not exist yet.
      *
      * @param name name of the set of files
      * @param maker creates the files; called once per name
@@ -35,16 +38,28 @@ final class PreparedFiles {
         run(List.of("cp", "-a", from + "/.", to.toString()));
     }
 
-    private static synchronized Path prepare(String name, Maker maker) throws IOException {
-        Path prepared = PREPARED.get(name);
-        if (prepared != null) {
-            return prepared;
+    /** Returns the directory with a set of files, which the caller must not change. */
+    public static synchronized Path prepare(String name, Maker maker) throws IOException {
+        Path link = scratch().resolve(name);
+        try (FileChannel lock = FileChannel.open(scratch().resolve(name + ".lock"), CREATE, WRITE);
+                FileLock _ = lock.lock()) {
+            if (!Files.exists(link)) {
+                Path directory = Files.createTempDirectory(scratch(), name);
+                maker.make(directory);
+                Files.createSymbolicLink(link, directory);
+            }
         }
-        Path directory = Files.createTempDirectory("fulcrum-" + name);
-        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> remove(directory)));
-        maker.make(directory);
-        PREPARED.put(name, directory);
-        return directory;
+        return link.toRealPath();
+    }
+
+    /** Returns the directory that {@code ./fulcrum test} gives to all its JVMs, or one for this JVM. */
+    private static Path scratch() throws IOException {
+        if (System.getProperty(SCRATCH_PROPERTY) == null) {
+            Path directory = Files.createTempDirectory("fulcrum-prepared");
+            Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> remove(directory)));
+            System.setProperty(SCRATCH_PROPERTY, directory.toString());
+        }
+        return Path.of(System.getProperty(SCRATCH_PROPERTY));
     }
 
     private static void remove(Path directory) {

@@ -8,7 +8,6 @@ import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -17,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests commands with the arguments, locales and outputs of real administrators. */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.cli")

@@ -17,7 +17,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code ./fulcrum} on a machine without a JDK. A local server stands for the place of Temurin's archive. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("packaging")
 @Timeout(120)

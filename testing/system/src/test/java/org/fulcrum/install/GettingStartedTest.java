@@ -20,7 +20,6 @@ import org.fulcrum.lab.Waits;
 import org.fulcrum.manual.Instructions;
 import org.fulcrum.manual.Instructions.Step;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Three clean Debian systems with systemd and without access to a mirror follow docs/administrators/getting-started.md
  * and docs/administrators/installation.md.
  */
-@ToleratesLoad
 @SecondTier
 @Tag("lab")
 @Tag("packaging.package")

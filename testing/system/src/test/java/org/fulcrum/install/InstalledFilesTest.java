@@ -12,7 +12,6 @@ import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.runtime.api.Release;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Uses each part of the packages on clean Debian systems. */
-@ToleratesLoad
 @SecondTier
 @Tag("lab")
 @Tag("packaging.package")

@@ -15,13 +15,11 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.fulcrum.lab.Checkout;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Examines the packages without installing them. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("packaging.package")
 class PackageContentTest {

@@ -6,17 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.fulcrum.lab.Checkout;
-import org.fulcrum.testing.TestRun;
-import org.jspecify.annotations.Nullable;
+import org.fulcrum.lab.PreparedFiles;
 
-/** The packages of the current build. They are created once per JVM. Thread-safe. */
+/** The packages of the current build. They are created once per test run. Thread-safe. */
 final class Packages {
     static final List<String> NAMES = List.of("fulcrum-node", "fulcrum-console", "fulcrum-dev");
 
     /** Names a directory with existing packages, which are then tested instead. */
     private static final String PROPERTY = "fulcrum.test.packages";
-
-    private static @Nullable Path directory;
 
     private Packages() {}
 
@@ -38,17 +35,14 @@ final class Packages {
         }
     }
 
-    private static synchronized Path directory() {
-        if (directory == null) {
-            String given = System.getProperty(PROPERTY);
-            directory = Checkout.own().resolve(given == null ? build() : given);
-        }
-        return directory;
+    private static Path directory() throws IOException {
+        String given = System.getProperty(PROPERTY);
+        return given != null
+                ? Checkout.own().resolve(given)
+                : PreparedFiles.prepare("packages", Packages::build).resolve("packages");
     }
 
-    private static String build() {
-        String output = "testing/system/target/packages-" + TestRun.jvmId();
-        Checkout.run("packaging/package/build.sh", System.getProperty("java.home"), output);
-        return output;
+    private static void build(Path directory) {
+        Checkout.run("packaging/package/build.sh", System.getProperty("java.home"), directory + "/packages");
     }
 }

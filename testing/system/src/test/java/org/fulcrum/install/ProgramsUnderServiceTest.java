@@ -15,7 +15,6 @@ import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs and jobs notice neither the sandbox of the service nor its restarts. */
-@ToleratesLoad
 @SecondTier
 @Tag("lab")
 @Tag("packaging.service")

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Runs the installed service under the kernel, cgroup v2 and systemd of a stock Debian. The other node is n1 of a lab.
  */
-@ToleratesLoad
 @SecondTier
 @Tag("lab")
 @Tag("runtime.member.service")

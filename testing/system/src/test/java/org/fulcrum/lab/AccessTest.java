@@ -19,7 +19,6 @@ import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * ordinary, sys (3) is an operator, and games (5) is an administrator. On n2 only, bin is an operator, and man (6) is
  * no viewer.
  */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.security")
 @Tag("runtime.cluster")

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("runtime.core.balance")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@MeasuresLoad
 class BalanceTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String PROGRAM = Programs.DIRECTORY + "/burner";

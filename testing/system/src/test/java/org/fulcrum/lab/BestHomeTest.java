@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
  * Starts jobs with {@code fulcrum run --home best}. The nodes n1 and n3 are cordoned, so n2 is the best node whatever
  * the load is. The node n3 has {@code run.home=best}, and the default of {@code run.accept}.
  */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.remotestart")
 @Tag("native-btl.job")

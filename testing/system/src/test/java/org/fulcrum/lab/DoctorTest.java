@@ -12,14 +12,12 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Causes real faults, and runs {@code fulcrum doctor} on n2. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.cli.doctor")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

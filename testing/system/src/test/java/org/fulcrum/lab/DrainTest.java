@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests commands that empty nodes while the programs of these nodes continue to run. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.scheduling")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -11,13 +11,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Kills the runtime of a node with programs, and reads the losses and events at the other nodes. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.archive")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

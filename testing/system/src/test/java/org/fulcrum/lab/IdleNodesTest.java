@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.lab.mpi.MpiLab;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("runtime.scheduling")
 @Tag("native-btl.openmpi")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@MeasuresLoad
 class IdleNodesTest {
     private final Lab lab;
     private final MpiLab mpi;

@@ -8,7 +8,6 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the verbs for jobs on real nodes, and a node that is switched off. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.jobmanager")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests {@code fulcrum join} on machines without systemd. The tests of the packages cover the service. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.cli.join")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

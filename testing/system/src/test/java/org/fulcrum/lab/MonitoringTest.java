@@ -17,7 +17,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Lets Debian's Prometheus watch real nodes, with the rules and the dashboard that the packages ship. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.node.metrics")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

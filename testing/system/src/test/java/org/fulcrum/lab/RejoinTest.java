@@ -6,7 +6,6 @@ import com.google.gson.JsonElement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.fulcrum.testing.MostlyWaits;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes of a cluster with two sites lose their links, and rejoin. */
-@MostlyWaits
 @SecondTier
 @Tag("lab")
 @Tag("runtime.cluster")

@@ -13,7 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Uses files that release 0.0 has stored, and a program that was built with its SDK. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.node.requests")
 @Tag("runtime.mailbox")

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab.CommandResult;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("runtime.core.balance")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@MeasuresLoad
 class ShortageTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long MIN_SWAPPED_KILOBYTES = 10_000;

@@ -8,7 +8,6 @@ import java.util.List;
 import org.fulcrum.lab.mpi.MpiLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
  * n4.
  */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.mailbox")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

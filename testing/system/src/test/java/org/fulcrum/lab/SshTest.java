@@ -6,7 +6,6 @@ import java.util.stream.Stream;
 import org.fulcrum.lab.mpi.MpiLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests Open MPI jobs whose ranks on other nodes are started with ssh, as outside of a lab. */
 @SecondTier
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("native-btl.openmpi")

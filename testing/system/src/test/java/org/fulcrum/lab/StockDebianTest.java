@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * the variable {@code HOME} does not exist, and the locale uses its own digits. The nodes warm up when they start, like
  * nodes of users.
  */
-@ToleratesLoad
 @SecondTier
 @Tag("lab")
 @Tag("testing.lab")

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Follows docs/administrators/without-root.md on two machines on which nodes of root are running, too. */
 @ExtendWith(SharedLab.class)
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.platform")
 @Tag("runtime.linux")

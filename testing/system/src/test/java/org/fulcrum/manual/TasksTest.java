@@ -13,7 +13,6 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** An administrator follows docs/administrators/tasks.md. One job must survive all the tasks. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.cli")
 @Tag("runtime.jobmanager")

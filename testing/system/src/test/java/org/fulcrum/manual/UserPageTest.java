@@ -6,14 +6,12 @@ import java.io.IOException;
 import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** An ordinary user follows docs/users/jobs.md. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.cli")
 @ExtendWith(SharedLab.class)

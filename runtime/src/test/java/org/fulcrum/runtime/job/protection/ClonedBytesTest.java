@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import org.fulcrum.runtime.job.JobRefused;
+import org.fulcrum.testing.Sanitized;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SecondTier
 @Tag("lab")
 @Timeout(300)
+@Sanitized
 class ClonedBytesTest {
     private static final String LARGE_FILE =
             "fd = os.open('large', os.O_RDWR | os.O_CREAT); os.write(fd, os.urandom(10_000_001))";

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.testing.Sanitized;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Until its crash, a program does not notice its guard. Needs root, but no node. */
 @Tag("lab")
 @Timeout(300)
+@Sanitized
 class GuardTest {
     /** The handler lets the guard trace the program. */
     private static final String TRACED = """

@@ -8,12 +8,13 @@ import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGCHLD;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
-import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -31,10 +33,10 @@ import org.awaitility.core.ThrowingRunnable;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.agent.Agent;
-import org.fulcrum.runtime.linux.agent.FileStatus;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.platform.JobUser;
+import org.fulcrum.testing.NativeCode;
 
 /** A Python program below a keeper and a guard, without a node. It executes one statement after the other. */
 final class GuardedProgram implements AutoCloseable {
@@ -57,7 +59,8 @@ final class GuardedProgram implements AutoCloseable {
         for (Path parent : List.of(base, storage)) {
             Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rwxrwxrwx"));
         }
-        programs = Agent.Programs.unpack(Path.of("target", "guarded-program").toAbsolutePath());
+        String build = NativeCode.isSanitized() ? "guarded-program-sanitized" : "guarded-program";
+        programs = Agent.Programs.unpack(Path.of("target", build).toAbsolutePath());
         agent = new UserAgent(Agent.start(programs), USER, 0);
         work = createDirectory(base.resolve("work"));
         Path control = createDirectory(base.resolve("control"));
@@ -209,16 +212,18 @@ final class GuardedProgram implements AutoCloseable {
         SortedMap<String, String> tree = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(work)) {
             for (Path path : paths.toList()) {
-                FileStatus file = FileStatus.of(RUNTIME, path.toString()).orElseThrow();
+                // The text of a path cannot name a file whose name is not UTF-8.
+                Map<String, Object> file = Files.readAttributes(path, "unix:*", LinkOption.NOFOLLOW_LINKS);
+                int mode = (Integer) Objects.requireNonNull(file.get("mode"));
                 tree.put(
                         work.relativize(path).toString(),
-                        Integer.toOctalString(file.mode()) + " "
-                                + switch (file.type()) {
+                        Integer.toOctalString(mode) + " "
+                                + switch (mode & S_IFMT) {
                                     case S_IFREG ->
-                                        List.of(
-                                                file.size(),
-                                                file.links(),
-                                                file.modifiedNanos(),
+                                        Arrays.asList(
+                                                file.get("size"),
+                                                file.get("nlink"),
+                                                file.get("lastModifiedTime"),
                                                 Arrays.hashCode(Files.readAllBytes(path)));
                                     case S_IFLNK -> Files.readSymbolicLink(path);
                                     default -> "";

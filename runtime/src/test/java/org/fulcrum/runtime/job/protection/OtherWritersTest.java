@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.protection.Observation.Fact;
+import org.fulcrum.testing.Sanitized;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Rolls a program back while a second program of its user works in the same directory. Needs root, but no node. */
 @Tag("lab")
 @Timeout(300)
+@Sanitized
 class OtherWritersTest {
     private final GuardedProgram job;
     private final PythonLoop other;

@@ -33,7 +33,7 @@ final class PythonLoop {
     /** Turns an agent of root into the program. */
     PythonLoop(Agent agent, Path control, Path work) throws IOException {
         this.control = control;
-        for (String name : List.of("changes.py", "sharing.py")) {
+        for (String name : List.of("changes.py", "odd_paths.py", "sharing.py")) {
             try (InputStream script = Objects.requireNonNull(PythonLoop.class.getResourceAsStream(name))) {
                 Files.copy(script, control.resolve(name));
             }

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.linux.agent.FileCalls;
+import org.fulcrum.testing.Sanitized;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Lets a real program change files below a guard, and rolls the changes back. Needs root, but no node. */
 @Tag("lab")
 @Timeout(300)
+@Sanitized
 class RollbackTest {
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
     private static final Rollback.Options PLAIN = local(Long.MAX_VALUE, false);

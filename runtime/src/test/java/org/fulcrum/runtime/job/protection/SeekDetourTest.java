@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
+import org.fulcrum.testing.Sanitized;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Frequent seeks of read-only files bypass the guard, but no others do. Needs root, but no node. */
 @Tag("lab")
 @Timeout(120)
+@Sanitized
 class SeekDetourTest {
     private static final String READER = """
             import ctypes, resource, select, signal, struct, threading

@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("views.decisions")
 @Tag("window")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@MeasuresLoad
 class AdministratorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

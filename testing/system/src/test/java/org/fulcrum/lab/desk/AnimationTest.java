@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.manual.Animation;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("window")
 @SecondTier
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@MeasuresLoad
 class AnimationTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -59,9 +61,13 @@ class AnimationTest {
             settledPicture(console, "Five jobs overload n1");
             lab.fulcrum("n1", "policy", "automation=full", "jobMoves=all").requireSuccess();
             awaitBalance(lab);
+            // Load balancing must not migrate the job that the administrator is dragging.
+            lab.fulcrum("n1", "policy", "automation=manual").requireSuccess();
+            awaitBalance(lab);
             settledPicture(console, "Load balancing migrates three of them to the idle nodes");
             dragToTheFreeCpu(lab, console);
-            rebootTwoNodes(console);
+            rebootTwoNodes(lab, console);
+            lab.fulcrum("n1", "policy", "automation=full").requireSuccess();
             awaitBalance(lab);
             settledPicture(console, "All five jobs still run, and the cluster is balanced again");
             Animation.write(ConsoleAtDesk.PICTURES.resolve("real-reboot.gif"), pictures);
@@ -77,29 +83,31 @@ class AnimationTest {
 
     private void dragToTheFreeCpu(Lab lab, ConsoleAtDesk console) throws IOException {
         List<List<String>> jobs = jobsByNode(lab);
-        String chip = "#job-" + jobs.getFirst().getFirst();
-        String target = jobs.get(1).size() == 1 ? "n2" : "n3";
+        List<Integer> counts = jobs.stream().map(List::size).toList();
+        String source = NODES.get(counts.indexOf(2));
+        String target = NODES.get(counts.indexOf(1));
+        String chip = "#job-" + jobs.get(counts.indexOf(2)).getFirst();
         console.drag(chip, "#card-" + target);
         console.read(".verdict-effect", "The whole job migrates to " + target);
 
         picture(console, "Drag a job to another node");
         console.drop();
         console.see("#card-" + target + " " + chip);
-        console.awaitGone("#card-n1 " + chip);
+        console.awaitGone("#card-" + source + " " + chip);
         settledPicture(console, "The job continues there");
     }
 
-    private void rebootTwoNodes(ConsoleAtDesk console) throws IOException {
+    private void rebootTwoNodes(Lab lab, ConsoleAtDesk console) throws IOException {
         console.press("#card-n1 .node-name");
         console.addToSelection("#card-n2 .node-name");
         console.press("#map-reboot");
         console.write("#reboot-reason", "new kernel");
-        console.read("#step-n2", "2 jobs");
+        console.read("#step-n2", jobsByNode(lab).get(1).size() + " job");
         picture(console, "Plan a rolling reboot of n1 and n2");
         console.press("#reboot-confirm");
         console.press("#screen-overview"); // the panel keeps its width while the pointer is on the map
         console.read("#card-n1 .absence", "new kernel");
-        picture(console, "n1 reboots while its job runs elsewhere");
+        picture(console, "n1 reboots while its work continues elsewhere");
         console.read("#card-n2 .absence", "new kernel");
         picture(console, "n2 follows");
         console.read("#task-reboot-status", "2 of 2 nodes are done");

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Drags a running program with the mouse from one node of a lab to another. The console is a normal member of the
  * cluster. The test checks the result on the home node and in the output of the program.
  */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("views.map")

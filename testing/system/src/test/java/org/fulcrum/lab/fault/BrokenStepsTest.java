@@ -25,7 +25,6 @@ import org.fulcrum.runtime.guest.HostFaultPoint;
 import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Makes each step of a move throw, and kills the program at each step. The program has several threads. */
 @SecondTier
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.move")

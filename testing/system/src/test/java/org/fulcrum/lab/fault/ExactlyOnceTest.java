@@ -24,7 +24,6 @@ import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * the next runtime is running must not be executed again by that runtime.
  */
 @SecondTier
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.home")

@@ -18,7 +18,6 @@ import org.fulcrum.lab.fault.FaultTable.Fault;
 import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests the cells of the table of faults in docs/engineers/moves.md with real runtimes, signals, network interfaces and
  * memory limits. Most of the time, the tests only wait until a fault is over. So several labs run at the same time.
  */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.core.residency")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -12,7 +12,6 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests failures of nodes and connections. Node n2 stays intact. Nodes n3, n4 and n5 each fail in one test. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.wire")
 @Timeout(120)

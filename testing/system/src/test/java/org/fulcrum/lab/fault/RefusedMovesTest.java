@@ -9,7 +9,6 @@ import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests invalid requests, and programs that cannot move. Each refusal names its cause, and the program continues. */
 @SecondTier
 @ExtendWith(SharedLab.class)
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.move")
 @Timeout(120)

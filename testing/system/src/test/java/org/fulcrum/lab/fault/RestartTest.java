@@ -16,7 +16,6 @@ import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.move.steps.FaultPoint;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stops, restarts and reloads runtimes while programs are away. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.move")
 @Tag("runtime.node")

@@ -8,7 +8,6 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.OpenNodes;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 /** Switches off the nodes of a job that n1 has started on n2 with {@code --home best}. */
 @SecondTier
 @Tag("native-btl.job")
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

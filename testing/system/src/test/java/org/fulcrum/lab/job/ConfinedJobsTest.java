@@ -18,7 +18,6 @@ import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A job keeps its confinement, or does not move. */
 @SecondTier
 @ExtendWith(SharedLab.class)
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

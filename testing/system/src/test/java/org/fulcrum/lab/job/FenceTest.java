@@ -14,7 +14,6 @@ import org.fulcrum.lab.NodeLink;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.MostlyWaits;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
  * Cuts off the home of a protected job that writes a database on GlusterFS. Such a job restarts only if its home is
  * off.
  */
-@MostlyWaits
 @SecondTier
 @Tag("lab")
 @Tag("runtime.job")

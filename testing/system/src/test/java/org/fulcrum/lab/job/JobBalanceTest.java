@@ -11,7 +11,6 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.OpenNodes;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 /** Crowds one node with scripts whose children are too short for a move. */
 @SecondTier
 @Tag("runtime.scheduling")
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

@@ -17,7 +17,6 @@ import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lets runtimes and machines fail during the move of a job from n1 to n2. Exactly one copy must continue. */
 @SecondTier
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A moved job keeps its processes, signals and timers, and its owner is warned of what cannot be kept. */
 @SecondTier
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
@@ -167,6 +166,25 @@ class JobIdentityTest {
                             .collect(Collectors.joining(" ")),
                     explanation);
             job.moveTo("n2");
+            job.finish().requireSuccess();
+        }
+    }
+
+    /** Otherwise the search would walk through /proc for a job in the root directory, and fail at ended processes. */
+    @Test
+    void searchForPidFilesEntersNoMountPoint() throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, "mkdir a; bash -c 'echo x$$ >number; " + ScriptJob.PAUSE + "'; true")) {
+            String directory = job.file("a").toString();
+            String write = "cd $0; cut -c2- ../number >guard; chown nobody . guard";
+
+            lab.exec("n1", "sh", "-ec", "mount -t tmpfs none $0; " + write, directory)
+                    .requireSuccess();
+            String belowAMount = explain(job);
+            lab.exec("n1", "sh", "-ec", "umount $0; " + write, directory).requireSuccess();
+
+            assertEquals(
+                    List.of(false, true),
+                    List.of(belowAMount.contains("job-pid-file"), explain(job).contains("job-pid-file")));
             job.finish().requireSuccess();
         }
     }

@@ -11,7 +11,6 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Moves jobs whose callers have their standard streams. */
 @SecondTier
 @ExtendWith(SharedLab.class)
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

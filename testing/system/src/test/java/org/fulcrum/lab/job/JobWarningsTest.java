@@ -10,14 +10,12 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.OpenNodes;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks that each command shows the warning about a job, and that the balance leaves such a job alone. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.jobmanager")
 @Tag("runtime.scheduling")

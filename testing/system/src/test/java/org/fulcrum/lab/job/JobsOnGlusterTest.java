@@ -6,14 +6,12 @@ import java.util.Map;
 import org.fulcrum.lab.GlusterVolume;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Moves a job between two clients of GlusterFS. Unlike the lab's own directories, each client has its own caches. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.job")
 @Tag("runtime.move")

@@ -14,17 +14,28 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /** Moves and restarts jobs between two clients of NFS. Each client is a virtual machine with Debian's kernel. */
 @SecondTier
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("lab")
 @Tag("runtime.job")
 @Tag("runtime.move")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@MeasuresLoad
 class JobsOnNfsTest {
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(4);
 
@@ -49,7 +60,7 @@ class JobsOnNfsTest {
 
     /** With long cache times, each return counts as one within the lifetime of the caches. */
     private static final String CLIENT = """
-            server=$(getent hosts n1 | cut -d' ' -f1)
+            server=$(getent hosts n2 | cut -d' ' -f1)
             mount -i -t nfs4 -o vers=4.2,addr=$server,actimeo=600 $server:/ /mnt
             """;
 
@@ -70,7 +81,7 @@ class JobsOnNfsTest {
 
     /** The first start on an emulated machine can exceed the launcher's timeout. */
     private static final String START_OF_PARTS = """
-            mkdir /mnt/job; cd /mnt/job
+            mkdir /mnt/parts; cd /mnt/parts
             for attempt in 1 2 3; do
               [ -e $1/started ] || fulcrum run --nodes n2,n1 --protect 1h --protect-except $1 -- bash $1/job.sh $1 >out 2>&1
             done
@@ -91,6 +102,9 @@ class JobsOnNfsTest {
             exec {FURTHER[1]}>&-; wait
             """;
 
+    /** The machines boot once for all tests. The tests that cut n1 off come last. */
+    private final Lab lab = up();
+
     /** Starts a lab in which n1 and n2 are virtual machines. Their emulated processors need a longer lease. */
     private static Lab up() {
         List<String> words = new ArrayList<>();
@@ -102,44 +116,60 @@ class JobsOnNfsTest {
         return Lab.upWithArguments("t-job-nfs", words.toArray(String[]::new));
     }
 
+    @BeforeAll
+    void mount() throws IOException {
+        run(lab, "n2", SERVER + "mkdir -m 1777 /tmp/export/store\n" + CLIENT);
+        run(lab, "n1", CLIENT);
+        lab.fulcrum("n3", "cordon", "n3").requireSuccess();
+    }
+
+    @BeforeEach
+    void openN1() throws IOException {
+        setLink(lab, "up");
+        Waits.until(
+                "n1 is a member",
+                RESTART_TIMEOUT,
+                () -> lab.fulcrum("n3", "undrain", "n1").status() == 0,
+                () -> lab.fulcrum("n3", "nodes").text());
+    }
+
+    @AfterAll
+    void down() {
+        lab.close();
+    }
+
     /** A further link to the job's first file shows that the dirty pages do arrive. */
     @Test
+    @Order(2)
     void dirtyPagesOfANodeThatReturnsDoNotReachTheRestartedJob() throws IOException {
-        try (Lab lab = up()) {
-            String client = CLIENT.replace("n1", "n2");
-            run(lab, "n2", SERVER + "mkdir -m 1777 /tmp/export/store\n" + client);
-            run(lab, "n1", client);
-            lab.fulcrum("n3", "cordon", "n3").requireSuccess();
-            String call =
-                    "export CONTROL=$PWD; touch ready; mkdir /mnt/job; cp job.sh /mnt/job; cd /mnt/job; exec $JOB >out 2>&1";
-            try (ScriptJob job =
-                    new ScriptJob(lab, "here --protect 1h --protect-except " + lab.stateDirectory(), call, WRITER)) {
-                Waits.until(
-                        "the job starts",
-                        RESTART_TIMEOUT,
-                        () -> Files.exists(job.file("started")),
-                        () -> onServer(lab, "job/out"));
-                lab.exec("n1", "fulcrum", "checkpoint", job.id()).requireSuccess();
-                lab.exec("n2", "ln", "/tmp/export/job/data", "/tmp/export/first")
-                        .requireSuccess();
-                setLink(lab, "down");
-                Files.writeString(job.file("step"), "");
-                awaitWriter(job, "n1");
-                awaitWriter(job, "n2");
-                job.resume();
-                assertEquals(5, lab.exec("n2", "fulcrum", "wait", job.id()).status());
-                assertEquals("before ", onServer(lab, "first"));
+        String call =
+                "export CONTROL=$PWD; touch ready; mkdir /mnt/dirty; cp job.sh /mnt/dirty; cd /mnt/dirty; exec $JOB >out 2>&1";
+        try (ScriptJob job =
+                new ScriptJob(lab, "here --protect 1h --protect-except " + lab.stateDirectory(), call, WRITER)) {
+            Waits.until(
+                    "the job starts",
+                    RESTART_TIMEOUT,
+                    () -> Files.exists(job.file("started")),
+                    () -> onServer(lab, "dirty/out"));
+            lab.exec("n1", "fulcrum", "checkpoint", job.id()).requireSuccess();
+            lab.exec("n2", "ln", "/tmp/export/dirty/data", "/tmp/export/first").requireSuccess();
+            setLink(lab, "down");
+            Files.writeString(job.file("step"), "");
+            awaitWriter(job, "n1");
+            awaitWriter(job, "n2");
+            job.resume();
+            assertEquals(5, lab.exec("n2", "fulcrum", "wait", job.id()).status());
+            assertEquals("before ", onServer(lab, "first"));
 
-                setLink(lab, "up");
-                Waits.until(
-                        "n1 flushes its pages",
-                        RESTART_TIMEOUT,
-                        () -> onServer(lab, "first").equals("before n1"),
-                        () -> onServer(lab, "first"));
-                assertEquals("before n2", onServer(lab, "job/data") + onServer(lab, "job/out"));
-                assertEquals(
-                        1, lab.exec("n1", "pgrep", "--uid", "nobody", "python3").status());
-            }
+            setLink(lab, "up");
+            Waits.until(
+                    "n1 flushes its pages",
+                    RESTART_TIMEOUT,
+                    () -> onServer(lab, "first").equals("before n1"),
+                    () -> onServer(lab, "first"));
+            assertEquals("before n2", onServer(lab, "dirty/data") + onServer(lab, "dirty/out"));
+            assertEquals(
+                    1, lab.exec("n1", "pgrep", "--uid", "nobody", "python3").status());
         }
     }
 
@@ -148,49 +178,41 @@ class JobsOnNfsTest {
      * is cut off with dirty pages.
      */
     @Test
+    @Order(3)
     void jobWithTwoPartsRestartsWithItsFiles() throws IOException {
-        try (Lab lab = up()) {
-            String client = CLIENT.replace("n1", "n2");
-            run(lab, "n2", SERVER + "mkdir -m 1777 /tmp/export/store\n" + client);
-            run(lab, "n1", client);
-            lab.fulcrum("n3", "cordon", "n3").requireSuccess();
-            Path control = Files.createTempDirectory(lab.stateDirectory(), "control");
-            Files.setPosixFilePermissions(control, PosixFilePermissions.fromString("rwxrwxrwx"));
-            Files.writeString(control.resolve("job.sh"), PARTS);
-            Files.writeString(control.resolve("start.sh"), START_OF_PARTS);
-            run(
-                    lab,
-                    "n2",
-                    "setpriv --reuid=nobody --regid=nogroup --clear-groups setsid -f sh " + control + "/start.sh "
-                            + control + " </dev/null >/dev/null 2>&1");
-            Consumer<String> await = name -> Waits.until(
-                    "the job creates " + name,
-                    RESTART_TIMEOUT,
-                    () -> Files.exists(control.resolve(name)),
-                    () -> onServer(lab, "job/out"));
-            Supplier<String> jobs = () -> lab.exec("n2", "fulcrum", "jobs").text();
-            await.accept("started");
-            Waits.until(
-                    "the job has a checkpoint",
-                    RESTART_TIMEOUT,
-                    () -> jobs.get().contains("last checkpoint"),
-                    jobs::get);
-            String id = Files.readString(control.resolve("started")).strip();
-            Files.createFile(control.resolve("go1"));
-            await.accept("done1");
-            lab.exec("n2", "fulcrum", "checkpoint", id).requireSuccess();
-            Files.createFile(control.resolve("go2"));
-            await.accept("done2");
-            Files.delete(control.resolve("done2"));
+        Path control = Files.createTempDirectory(lab.stateDirectory(), "control");
+        Files.setPosixFilePermissions(control, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.writeString(control.resolve("job.sh"), PARTS);
+        Files.writeString(control.resolve("start.sh"), START_OF_PARTS);
+        run(
+                lab,
+                "n2",
+                "setpriv --reuid=nobody --regid=nogroup --clear-groups setsid -f sh " + control + "/start.sh " + control
+                        + " </dev/null >/dev/null 2>&1");
+        Consumer<String> await = name -> Waits.until(
+                "the job creates " + name,
+                RESTART_TIMEOUT,
+                () -> Files.exists(control.resolve(name)),
+                () -> onServer(lab, "parts/out"));
+        Supplier<String> jobs = () -> lab.exec("n2", "fulcrum", "jobs").text();
+        await.accept("started");
+        Waits.until(
+                "the job has a checkpoint", RESTART_TIMEOUT, () -> jobs.get().contains("last checkpoint"), jobs::get);
+        String id = Files.readString(control.resolve("started")).strip();
+        Files.createFile(control.resolve("go1"));
+        await.accept("done1");
+        lab.exec("n2", "fulcrum", "checkpoint", id).requireSuccess();
+        Files.createFile(control.resolve("go2"));
+        await.accept("done2");
+        Files.delete(control.resolve("done2"));
 
-            setLink(lab, "down");
-            await.accept("done2");
-            Files.createFile(control.resolve("go"));
-            assertEquals(0, lab.exec("n2", "fulcrum", "wait", id).status());
-            assertEquals(
-                    List.of("old 1\nmade 1\nold 2\nmade 2\n", "1\n2\n"),
-                    List.of(onServer(lab, "job/out"), onServer(lab, "job/open")));
-        }
+        setLink(lab, "down");
+        await.accept("done2");
+        Files.createFile(control.resolve("go"));
+        assertEquals(0, lab.exec("n2", "fulcrum", "wait", id).status());
+        assertEquals(
+                List.of("old 1\nmade 1\nold 2\nmade 2\n", "1\n2\n"),
+                List.of(onServer(lab, "parts/out"), onServer(lab, "parts/open")));
     }
 
     private static void awaitWriter(ScriptJob job, String node) {
@@ -213,17 +235,14 @@ class JobsOnNfsTest {
     }
 
     @Test
+    @Order(1)
     void jobReadsWhatItHasWrittenOnTheOtherNode() throws IOException {
-        try (Lab lab = up()) {
-            run(lab, "n1", SERVER + CLIENT);
-            run(lab, "n2", CLIENT);
-            SharedFilesJob.assertRightResults(lab, 3);
-            assertBestHomeFindsTheDirectoryAndTheOutput(lab);
-        }
+        SharedFilesJob.assertRightResults(lab, 3);
+        assertBestHomeFindsTheDirectoryAndTheOutput(lab);
     }
 
     private static void assertBestHomeFindsTheDirectoryAndTheOutput(Lab lab) {
-        List.of("n1", "n3").forEach(node -> lab.fulcrum("n3", "cordon", node).requireSuccess());
+        lab.fulcrum("n3", "cordon", "n1").requireSuccess();
         String call = "cd /mnt; setpriv --reuid=nobody --regid=nogroup --clear-groups sh -c"
                 + " '(exec fulcrum run --home best -- sh -c \"hostname; readlink /proc/self/fd/1\" >best 2>&1); cat best'";
         Supplier<String> home = () -> lab.exec("n1", "sh", "-c", call).text().strip();

@@ -15,7 +15,6 @@ import org.fulcrum.lab.Waits;
 import org.fulcrum.manual.KindOfJob;
 import org.fulcrum.manual.KindOfJob.Ability;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the cells of the manual's table of job kinds, except for those that need Slurm. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.job")
 class KindsOfJobsTest extends ProtectedJobLab {

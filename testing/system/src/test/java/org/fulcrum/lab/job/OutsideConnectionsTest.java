@@ -9,7 +9,6 @@ import org.fulcrum.lab.OutsideServer;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs with sockets that lead out of the job. */
 @ExtendWith(SharedLab.class)
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

@@ -13,7 +13,6 @@ import org.fulcrum.lab.OutsideServer;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.manual.KindOfJob;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each kind of job that hibernates also resumes, wherever its program, directory and image lie. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.job")
 class PlacesOfFilesTest extends ProtectedJobLab {

@@ -11,7 +11,6 @@ import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.linux.sys.KernelFeatures;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the files and pipes of protected jobs, before and after a restart. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.job")
 class ProtectedJobFilesTest extends ProtectedJobLab {

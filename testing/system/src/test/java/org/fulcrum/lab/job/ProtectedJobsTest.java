@@ -16,7 +16,6 @@ import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets the nodes, runtimes, keepers and guards of protected jobs fail. Each job must count every step once. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.job")
 class ProtectedJobsTest extends ProtectedJobLab {

@@ -11,7 +11,6 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * byte that it has without a move. If the jobs change different files, it must be equal.
  */
 @SecondTier
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")

@@ -11,7 +11,6 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A moved job and its caller find the scratch files of an unmoved run, or they are informed. */
 @SecondTier
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")

@@ -19,7 +19,6 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests what Open MPI jobs do apart from sending and receiving, how they end early, and that nothing is left of them.
  */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @SecondTier
 @Tag("lab")

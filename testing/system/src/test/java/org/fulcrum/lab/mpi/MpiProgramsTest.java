@@ -16,7 +16,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.fulcrum.lab.MpiPrograms;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * errors. These tests need neither root nor a lab, but they need the packages that {@code ./fulcrum} installs for the
  * lab.
  */
-@ToleratesLoad
 @SecondTier
 @Tag("lab")
 @Tag("lab.programs.mpi")

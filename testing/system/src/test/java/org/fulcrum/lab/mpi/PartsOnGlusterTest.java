@@ -10,7 +10,6 @@ import org.fulcrum.lab.GlusterVolume;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * only once, so they get old bytes only from pages that Fulcrum has left in the cache.
  */
 @SecondTier
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

@@ -23,7 +23,6 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +35,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets protected jobs with parts on n1 and n2 lose a node. n3 gives the orders. */
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

@@ -13,7 +13,6 @@ import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
  * a node with another kernel: programs cannot use its vdso in place of another one.
  */
 @SecondTier
-@ToleratesLoad
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
 @Tag("runtime.job")

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SharedLab;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Moves a job while its rank stays on a host. */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")

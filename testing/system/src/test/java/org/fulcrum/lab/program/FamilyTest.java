@@ -19,7 +19,6 @@ import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Terminal;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests parents and children on different nodes, and a shell that controls a job on another node. */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.home")

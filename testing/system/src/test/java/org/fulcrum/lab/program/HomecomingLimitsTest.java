@@ -4,7 +4,6 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SelfMovingScript;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -15,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests programs that reach a resource limit while they are away. A fork brings them home. */
 @SecondTier
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.linux")

@@ -19,7 +19,6 @@ import org.fulcrum.runtime.linux.measure.CgroupDirectories;
 import org.fulcrum.runtime.linux.proc.Niceness;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a guest can use on its host. Nodes n1 and n2 belong to site a, and n3 to site b. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.guest")
 @Tag("runtime.linux")

@@ -19,7 +19,6 @@ import org.fulcrum.runtime.linux.proc.ProcStat;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests nodes that pretend to have older kernels. Nodes n1 and n2 act like Linux 6.1, and n2 also has another vdso.
  * Node n3 acts like Linux 5.14. To move programs to a real other kernel, use {@code ./fulcrum lab chaos --vm}.
  */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.platform")
 @Tag("runtime.linux")

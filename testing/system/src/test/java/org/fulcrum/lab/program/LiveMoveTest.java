@@ -22,7 +22,6 @@ import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.linux.proc.KernelText;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves programs whose memory is copied while they run. The program {@code pages} verifies each of its pages. */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.move")

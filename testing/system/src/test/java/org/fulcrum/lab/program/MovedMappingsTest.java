@@ -3,7 +3,6 @@ package org.fulcrum.lab.program;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.SelfMovingScript;
 import org.fulcrum.lab.SharedLab;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -14,7 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that mappings keep their contents, their files and their guard pages in moves. */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.linux")

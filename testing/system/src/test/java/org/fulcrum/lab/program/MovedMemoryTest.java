@@ -19,7 +19,6 @@ import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests how much of a program's memory is sent in a move, and which properties the memory has afterwards. */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.move")

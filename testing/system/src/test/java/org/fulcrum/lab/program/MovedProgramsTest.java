@@ -12,7 +12,6 @@ import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.RunComparison;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * between random nodes under {@code --all}. Both runs must have the same output, the same exit status and the same
  * created files. A program that uses large files is moved once before, so that the nodes have already read these files.
  */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.core.tracee")

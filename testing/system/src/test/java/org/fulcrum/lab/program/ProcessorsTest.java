@@ -22,7 +22,6 @@ import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests programs on nodes with different processors. Node n2 pretends to lack AVX2 and BMI2. The processor of this
  * machine must have both.
  */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.platform")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

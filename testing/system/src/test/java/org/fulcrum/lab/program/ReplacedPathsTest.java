@@ -14,7 +14,6 @@ import org.fulcrum.lab.ProgramRun;
 import org.fulcrum.lab.Programs;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Makes the paths of a migrated program's files lead to other files, which the daemon must not open. */
-@ToleratesLoad
 @ExtendWith(SharedLab.class)
 @Tag("lab")
 @Tag("runtime.home")

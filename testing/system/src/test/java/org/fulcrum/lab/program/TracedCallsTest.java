@@ -7,7 +7,6 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.RunComparison;
 import org.fulcrum.lab.SelfMovingScript;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs programs on hosts whose kernels lack wait-killable, as those of RHEL 9 and Ubuntu 22.04 do. */
 @SecondTier
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.linux")
 @Tag("runtime.guest")

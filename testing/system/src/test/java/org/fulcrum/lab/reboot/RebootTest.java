@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.testing.SecondTier;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /** Reboots the nodes of a lab without Slurm. The lab's {@code reboot.command} cuts the power, and boots. */
-@ToleratesLoad
 @Tag("lab")
 @Tag("runtime.reboot")
 @Timeout(value = 400, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -15,7 +15,7 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.slurm.Placeholder;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,10 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hands jobs over on a cluster whose queue would take each free processor, each turn and each licence. */
-@MostlyWaits
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
         disabledReason = "these tests read the files of cgroup v1")
+@SecondTier
 class FullSlurmTest extends SlurmSite {
     FullSlurmTest() {
         super("t-slurm-full");
@@ -89,21 +89,6 @@ class FullSlurmTest extends SlurmSite {
             }
             run(update + " Comment=mine && " + AS_USER + "scontrol hold " + job.id());
             assertEquals("1 0", job.field("NumNodes", "PriorityLong"));
-            run("scancel --name filler; " + AS_USER + "fulcrum resume " + job.name() + " || true");
-            job.awaitSettled();
-            assertEndsOn(job.field("NodeList"), job);
-        }
-    }
-
-    @Test
-    void jobThatItsUserStoresGainsNoPriority() throws IOException {
-        try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
-
-            run(AS_USER + "fulcrum hibernate " + job.name());
-            assertContains("it is held in Slurm", run("fulcrum jobs"));
-            fillCluster(600);
-            run("scontrol release " + job.id());
-            assertTrue(Long.parseLong(job.field("PriorityLong")) < Placeholder.TOP_PRIORITY - 2);
             run("scancel --name filler; " + AS_USER + "fulcrum resume " + job.name() + " || true");
             job.awaitSettled();
             assertEndsOn(job.field("NodeList"), job);

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.desk.ConsoleAtDesk;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("views.map")
 @Tag("views.maintenance")
 @Tag("window")
+@SecondTier
 class SlurmAtDeskTest extends SlurmSite {
     private static final Path LOG = Path.of("target", "slurm-at-desk.log");
     private static final Duration COUNTING_TIME = Duration.ofSeconds(15);
@@ -100,11 +102,13 @@ class SlurmAtDeskTest extends SlurmSite {
             console.awaitGone("#stored-" + id);
             console.see("#job-" + id);
             job.awaitSettled();
+            console.awaitGone("#job-" + id + ":moving");
 
             console.type("#job-" + id, "S");
             job.awaitFields("PENDING", "State");
             console.press("#screen-overview");
             console.see("#stored-" + id);
+            console.awaitGone("#stored-" + id + ":moving");
             console.type("#stored-" + id, "ENTER");
             console.awaitGone("#stored-" + id);
             job.awaitSettled();

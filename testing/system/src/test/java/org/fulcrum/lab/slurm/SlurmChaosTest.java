@@ -20,17 +20,17 @@ import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.runtime.linux.sys.KernelFiles;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Moves, stores and cancels the jobs of a full queue at random, and restarts the controller meanwhile. */
-@MostlyWaits
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
         disabledReason = "these tests read the files of cgroup v1")
+@SecondTier
 class SlurmChaosTest extends SlurmSite {
     /** Set this property for a longer run. */
     private static final int HANDOVERS = Integer.getInteger("fulcrum.test.handovers", 30);

@@ -21,8 +21,8 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmLink;
 import org.fulcrum.runtime.slurm.model.ModelCommands;
 import org.fulcrum.runtime.slurm.model.ModelScheduler;
-import org.fulcrum.testing.MostlyWaits;
 import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.StartsSlurm;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -32,12 +32,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the same commands against the Slurm of a lab and against the model that the simulation uses. */
-@MostlyWaits
 @SecondTier
 @Tag("lab")
 @Tag("runtime.slurm")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsSlurm
 class SlurmContractTest {
     private static final SlurmController.Reservation ON_N2 =
             new SlurmController.Reservation("contract", "n2", "all", 0, 0, "30", true);

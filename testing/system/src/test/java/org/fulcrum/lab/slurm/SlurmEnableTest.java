@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code fulcrum slurm enable} and {@code disable} on a site that has its own scripts. */
+@SecondTier
 class SlurmEnableTest extends SlurmSite {
     /** Ends with a return, as Slurm's example does. */
     private static final String SITE_LUA = """

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,10 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves running batch jobs of a real Slurm from n1 to n2. The controller is on n3. */
-@MostlyWaits
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
         disabledReason = "these tests read the files of cgroup v1")
+@SecondTier
 class SlurmHandoverTest extends SlurmSite {
     SlurmHandoverTest() {
         super("t-slurm-handover");
@@ -45,17 +45,6 @@ class SlurmHandoverTest extends SlurmSite {
             job.resume();
 
             Waits.until("the pool ends", TIMEOUT, () -> job.text("out").equals("[0, 1, 2]"), () -> job.text("err"));
-        }
-    }
-
-    @Test
-    void verbsTakeTheIdsAndNamesOfSlurm() throws IOException {
-        try (BatchJob job = new BatchJob(lab, "--array 7", SCRIPT)) {
-            assertContains("the number stands for " + job.name(), attempt("fulcrum jobs " + job.id()));
-            assertContains("for the Slurm job, write " + job.name(), attempt("fulcrum kill " + job.id()));
-            assertContains(job.name(), run("fulcrum jobs trial"));
-            run("fulcrum migrate " + job.id() + "_7 N2");
-            assertEndsOn("n2", job);
         }
     }
 

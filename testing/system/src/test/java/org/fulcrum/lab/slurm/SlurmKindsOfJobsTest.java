@@ -10,12 +10,12 @@ import java.util.Map;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.manual.KindOfJob;
 import org.fulcrum.manual.KindOfJob.Ability;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs those cells of the manual's table of job kinds that need Slurm. */
-@MostlyWaits
+@SecondTier
 class SlurmKindsOfJobsTest extends SlurmSite {
     SlurmKindsOfJobsTest() {
         super("t-slurm-kinds");

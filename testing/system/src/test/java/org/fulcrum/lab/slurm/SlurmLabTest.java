@@ -15,8 +15,8 @@ import org.fulcrum.lab.Mpi;
 import org.fulcrum.lab.MpiJob;
 import org.fulcrum.lab.mpi.MpiLab;
 import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.StartsSlurm;
 import org.fulcrum.testing.TestRun;
-import org.fulcrum.testing.ToleratesLoad;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the lab with Slurm, and ranks that srun starts. */
-@ToleratesLoad
 @SecondTier
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
@@ -36,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("native-btl.mpirun")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsSlurm
 class SlurmLabTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> NODES = List.of("n1", "n2", "n3");

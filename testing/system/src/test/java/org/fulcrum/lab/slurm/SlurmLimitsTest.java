@@ -16,6 +16,7 @@ import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.StartsSlurm;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("native-btl.slurm")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsSlurm
 class SlurmLimitsTest {
     private static final String SPIN = "sh -c 'while :; do :; done'";
 

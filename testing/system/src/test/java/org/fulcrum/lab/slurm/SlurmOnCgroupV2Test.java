@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 @SecondTier
 @Tag("lab")
 @Tag("runtime.slurm")
+@MeasuresLoad
 class SlurmOnCgroupV2Test {
     /** On a slow or busy host, the emulated machine needs more than 20 minutes. */
     private static final Duration TIMEOUT = Duration.ofMinutes(60);

@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.mpi.LockedCounter;
-import org.fulcrum.testing.MostlyWaits;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,9 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives jobs with a job network new allocations. */
-@MostlyWaits
 @Tag("runtime.job")
 @Tag("native-btl.part")
+@SecondTier
 class SlurmPartsTest extends SlurmSite {
     private static final String WITH_NETWORK = "--export=ALL,FULCRUM_NETWORK=on ";
     private static final String TWO_NODES = WITH_NETWORK + "-w n1,n2 -N2 -n2";

@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reboots and switches off nodes while a queue of long jobs waits. */
-@MostlyWaits
 @Tag("runtime.reboot")
+@SecondTier
 class SlurmPlannedRebootTest extends SlurmSite {
     private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(6);
     private static final String WIDE = "--export=ALL,FULCRUM_NETWORK=on -w n1,n2 -N2 -t 60";

@@ -13,7 +13,7 @@ import java.util.List;
 import org.fulcrum.lab.LammpsDumps;
 import org.fulcrum.lab.Mpi;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Takes the allocations of protected jobs with a job network away. Each task must leave one line per step. */
-@MostlyWaits
 @Tag("runtime.job")
 @Tag("native-btl.guard")
+@SecondTier
 class SlurmProtectedStepsTest extends SlurmSite {
     private static final String PROTECT = "--export ALL,FULCRUM_PROTECT=1h";
 

@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.SharedLab;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,10 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes the allocations of protected jobs away in all ways. Each job must count every step once. */
-@MostlyWaits
 @EnabledIf(
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
         disabledReason = "these tests read the files of cgroup v1")
+@SecondTier
 class SlurmProtectionTest extends SlurmSite {
 
     private static final String PROTECT = "--export ALL,FULCRUM_PROTECT=01:00:00 ";

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.fulcrum.lab.Apptainer;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /** Programs with containers and with outside connections outlive a rolling reboot. */
 @EnabledIf(value = "org.fulcrum.lab.Apptainer#isAvailable", disabledReason = "Apptainer requires micromamba and FUSE")
 @Timeout(value = 1200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SecondTier
 class SlurmRealProgramsTest extends SlurmSite {
     private static final String WORKFLOW = Apptainer.SETUP + """
         cat >Snakefile <<END

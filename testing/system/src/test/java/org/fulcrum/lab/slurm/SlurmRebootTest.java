@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reboots all nodes of a full cluster whose queue has arrays, licences, dependants and pools. */
-@MostlyWaits
 @Timeout(value = 1200, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SecondTier
 class SlurmRebootTest extends SlurmSite {
     private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(8);
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4");

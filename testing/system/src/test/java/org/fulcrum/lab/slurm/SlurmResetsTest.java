@@ -6,14 +6,14 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import org.fulcrum.lab.OutsideServer;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slurm jobs that hold a licence. The server grants it again only after a reset. */
-@MostlyWaits
+@SecondTier
 class SlurmResetsTest extends SlurmSite {
     private static final String CLIENT = """
         /usr/bin/python3 -uc "import os, socket, time

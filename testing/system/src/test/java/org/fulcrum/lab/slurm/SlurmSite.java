@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.SecondTier;
+import org.fulcrum.testing.StartsSlurm;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Timeout;
 /**
  * A lab with Slurm for all tests of a class. The controller is on n3. Each test must leave the lab as it has found it.
  */
-@SecondTier
 @Tag("lab")
 @Tag("runtime.slurm")
 @Tag("native-btl.slurm")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@StartsSlurm
 abstract class SlurmSite {
     /** Writes to its output and to a scratch file, waits, and ends with status 5. */
     static final String SCRIPT =

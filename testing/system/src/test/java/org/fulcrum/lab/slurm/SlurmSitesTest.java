@@ -12,14 +12,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves and stores jobs under the settings of real sites. */
-@MostlyWaits
+@SecondTier
 class SlurmSitesTest extends SlurmSite {
     /** Gives each task a private /tmp, as the plugins of several sites do. */
     private static final String PRIVATE_TMP = """

@@ -11,16 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the steps and commands in a job network work as without the network. */
-@MostlyWaits
 @Tag("runtime.job")
 @Tag("native-btl.inner-slurm")
+@SecondTier
 class SlurmStepsTest extends SlurmSite {
     private static final String WITH_NETWORK = "--export=ALL,FULCRUM_NETWORK=on ";
     private static final String TWO_NODES = WITH_NETWORK + "-w n1,n2 -N2 -n2 ";

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.NodeRuntime;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Compares the answers of {@code fulcrum survey} with real migrations, hibernations and checkpoints. */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SecondTier
 class SlurmSurveyTest extends SlurmSite {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final String WAIT = "touch ready; sleep 900";

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks what a real console shows when a Slurm cluster is closed, blocked or full, and when a node dies. */
-@SecondTier
 @Tag("views.overview")
 @Tag("views.tasks")
 @Tag("views.readiness")
 @Tag("window")
+@SecondTier
 class SlurmTroubleAtDeskTest extends SlurmSite {
     private static final Path LOG = Path.of("target", "slurm-trouble-at-desk.log");
     private static final String WAIT = "touch ready; exec sleep 900";
@@ -139,6 +139,7 @@ class SlurmTroubleAtDeskTest extends SlurmSite {
         }
     }
 
+    /** The reboot ends while n2 is off. After its return, n2 must remove its reservation. */
     @Test
     void deadNodeShowsWhichJobRestarts() throws IOException {
         try (BatchJob safe = new BatchJob(lab, PROTECTED + "-w n2", WAIT);
@@ -152,6 +153,7 @@ class SlurmTroubleAtDeskTest extends SlurmSite {
                 console.see("#job-" + idOf(plain));
                 run("fulcrum reboot n2");
                 console.see("#turn-n2:obstacle");
+                awaitText("fulcrum-reboot-n2", "scontrol show reservation");
                 lab.off("n2");
                 awaitTexts(console, "#card-n2 .loss-outlook", "from its checkpoint of", "no known checkpoint");
                 console.read("#attention-silent-n2 .attention-text", "1 job restarts; 1 job is unreachable");

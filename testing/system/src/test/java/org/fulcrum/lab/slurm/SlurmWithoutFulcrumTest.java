@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import org.fulcrum.lab.NodeRuntime;
 import org.fulcrum.lab.Waits;
-import org.fulcrum.testing.MostlyWaits;
+import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what the plugin does to scripts, and that Slurm keeps working if Fulcrum is stopped or removed. */
-@MostlyWaits
+@SecondTier
 class SlurmWithoutFulcrumTest extends SlurmSite {
     /** Prints what a script can see of its start. */
     private static final String SHOW_START = "echo $- $# ${FULCRUM_FALLBACK-}; env | grep -e ^PATH= -e ^BASH_FUNC_a-b";
