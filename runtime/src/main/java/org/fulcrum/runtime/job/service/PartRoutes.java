@@ -318,16 +318,25 @@ final class PartRoutes implements PartPeers {
         return notices.answer(report).orElseGet(() -> absence(report.jobId()));
     }
 
-    /** Kills the processes of a part. Returns false if the part is moving; its next check then ends it. */
+    /**
+     * Kills the processes of a part. Returns false if the part must wait; its next check then ends it.
+     *
+     * <p>A signal for the whole job can end a further part first. The job is not lost if its first process has ended
+     * too. A paused first process must get its pending signals before that is decided.
+     */
     private boolean end(PartNetwork network, boolean isLost) {
         Job job = network.job();
+        boolean mayBeLost = isLost && job.position() == 0;
+        if (mayBeLost && handovers.ofJob(job.id()).isPresent()) {
+            return false;
+        }
         return handovers
                 .betweenMoves(job.id(), Duration.ZERO, () -> {
                     if (!network.isRemoved() && context.home().endOf(job.id()).isEmpty()) {
                         if (job.position() != 0) {
                             ending.add(network);
                         }
-                        if (isLost && job.position() == 0) {
+                        if (mayBeLost && ProcFs.isAlive(job.firstPid(), job.firstStartTicks())) {
                             context.home().lose(job);
                         }
                         kill(job);
