@@ -86,6 +86,12 @@ final class ProtectedChaosJob {
         return id;
     }
 
+    /** Returns the end of the job's output and the names of its files, as the server has them. */
+    String describeFiles(String node) {
+        return lab.exec(node, "sh", "-c", "tail -n 20 $0/out; ls -lAR $0 | tail -n 60", directoryOnServer.toString())
+                .text();
+    }
+
     private Path traceFile(int part) {
         return control.resolve("trace" + part);
     }

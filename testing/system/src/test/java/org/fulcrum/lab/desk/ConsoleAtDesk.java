@@ -125,6 +125,11 @@ public final class ConsoleAtDesk implements AutoCloseable {
         send("type", selector, key);
     }
 
+    /** Like {@link #type}, but does nothing if the window has no such element. */
+    public void typeIfShown(String selector, String key) {
+        send("type-if-shown", selector, key);
+    }
+
     /** Saves a picture of the window as a PNG file. Fails if a text is cut off, and no tooltip shows it. */
     public void picture(Path file) {
         send("picture", file.toAbsolutePath().toString());

@@ -1,5 +1,6 @@
 package org.fulcrum.lab.desk;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -110,6 +111,16 @@ final class ConsoleRobot {
             case "type" -> {
                 robot.interact(() -> robot.lookup(words.get(1)).query().requestFocus());
                 robot.type(KeyCode.valueOf(words.get(2)));
+            }
+            case "type-if-shown" -> {
+                AtomicBoolean isShown = new AtomicBoolean();
+                robot.interact(() -> findVisible(words.get(1)).ifPresent(node -> {
+                    node.requestFocus();
+                    isShown.set(true);
+                }));
+                if (isShown.get()) {
+                    robot.type(KeyCode.valueOf(words.get(2)));
+                }
             }
             case "read" -> {
                 return awaitText(words.get(1), words.get(2));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.fulcrum.lab.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,6 +82,14 @@ class SlurmAtDeskTest extends SlurmSite {
         }
     }
 
+    /** The console ignores orders for a job that is moving, and gossip can report a move after its end. */
+    private static void typeUntil(String state, BatchJob job, ConsoleAtDesk console, String chip, String key) {
+        Waits.until("the key " + key + " makes the job " + state, BatchJob.TIMEOUT, () -> {
+            console.typeIfShown(chip, key);
+            return job.field("State").equals(state);
+        });
+    }
+
     @Test
     void jobGoesToTheShelfAndBack() throws IOException {
         try (BatchJob job = new BatchJob(lab, "-t 20", SCRIPT);
@@ -102,14 +111,11 @@ class SlurmAtDeskTest extends SlurmSite {
             console.awaitGone("#stored-" + id);
             console.see("#job-" + id);
             job.awaitSettled();
-            console.awaitGone("#job-" + id + ":moving");
 
-            console.type("#job-" + id, "S");
-            job.awaitFields("PENDING", "State");
+            typeUntil("PENDING", job, console, "#job-" + id, "S");
             console.press("#screen-overview");
             console.see("#stored-" + id);
-            console.awaitGone("#stored-" + id + ":moving");
-            console.type("#stored-" + id, "ENTER");
+            typeUntil("RUNNING", job, console, "#stored-" + id, "ENTER");
             console.awaitGone("#stored-" + id);
             job.awaitSettled();
             assertEndsOn(job.field("NodeList"), job);
