@@ -112,7 +112,7 @@ build_tests() {
 }
 
 run_queue() { # SCOPE START-SECONDS FORMAT-STATUS
-  local option results scratch status=0
+  local option results scratch output copy runner status=0
   local -a properties=(${all_tests:+-Dfulcrum.test.all=true} ${seed:+"-Dfulcrum.test.seed=$seed"})
   for option in "${maven_options[@]}"; do [[ $option != -D* ]] || properties+=("$option"); done
   results=$stored_results/$(name_of_run "${properties[@]}" "${maven_options[@]}")
@@ -120,16 +120,23 @@ run_queue() { # SCOPE START-SECONDS FORMAT-STATUS
   find "$stored_results" -type f -mtime +7 -delete
   [ -n "$(ls "$stored_results")" ] || rm -rf "$logs/test-logs"
   scratch=$(mktemp -d /var/cache/fulcrum-lab/tests.XXXXXX)
-  # The runner gets the same signals, and ends its workers first.
-  trap : INT TERM HUP
+  exec {output}> >(tee --ignore-interrupts "$logs/test.log")
+  copy=$!
   # Without the warm-up, the start of a node takes less than half of the CPU time.
   # Tests fork processes with threads on purpose. Python warns about that since 3.12.
   FULCRUM_LAB_WARM_UP=no PYTHONWARNINGS='ignore:This process:DeprecationWarning' FULCRUM_TEST_DISPLAYS=yes \
     "$java_home/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
     -cp "$(sed -n '2s/^[^:]*test-classes://p' "$repository/testing/runner/target/test-jvm.txt")" org.fulcrum.runner.TestRunner \
-    "$repository" "$1" "$results" $((SECONDS - $2)) "$3" "-Dfulcrum.test.scratch=$scratch" "${properties[@]}" </dev/null |
-    tee --ignore-interrupts "$logs/test.log" || status=$?
+    "$repository" "$1" "$results" $((SECONDS - $2)) "$3" "-Dfulcrum.test.scratch=$scratch" "${properties[@]}" \
+    </dev/null >&"$output" &
+  runner=$!
+  exec {output}>&-
+  # After a signal, the runner first ends its workers and their labs.
+  # shellcheck disable=SC2064
+  trap "kill $runner 2>/dev/null; wait $runner || true" INT TERM HUP
+  wait "$runner" || status=$?
   trap - INT TERM HUP
+  wait "$copy" || true
   rm -rf "$scratch"
   return "$status"
 }

@@ -27,7 +27,7 @@ final class Worker {
      */
     Worker(Path script, TestJvm jvm, int number, Path logs) throws IOException {
         this.jvm = jvm;
-        output = logs.resolve("worker-" + number + ".log");
+        output = Files.write(logs.resolve("worker-" + number + ".log"), new byte[0]);
         List<String> command = new ArrayList<>(List.of("setsid", script.toString(), output.toString()));
         command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
         command.addAll(List.of("-ea", "-Dfulcrum.test.jvm=" + number));
