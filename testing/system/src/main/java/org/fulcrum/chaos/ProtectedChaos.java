@@ -179,7 +179,8 @@ final class ProtectedChaos {
                 },
                 () -> jobs.stream()
                         .filter(job -> job.nodes().isEmpty())
-                        .map(job -> lab.fulcrum(healthyNode(), "jobs", job.id()).text() + job.describeFiles(healthyNode()))
+                        .map(job ->
+                                lab.fulcrum(healthyNode(), "jobs", job.id()).text() + job.describeFiles(healthyNode()))
                         .toList());
         for (ProtectedChaosJob job : jobs) {
             job.finish(NODES.getFirst(), tally);

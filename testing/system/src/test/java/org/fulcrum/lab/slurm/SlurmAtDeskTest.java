@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.fulcrum.lab.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.fulcrum.lab.Lab;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.lab.desk.ConsoleAtDesk;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
