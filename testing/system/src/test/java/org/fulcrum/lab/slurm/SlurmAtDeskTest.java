@@ -82,10 +82,14 @@ class SlurmAtDeskTest extends SlurmSite {
         }
     }
 
-    /** The console ignores orders for a job that is moving, and gossip can report a move after its end. */
+    /**
+     * The console may still show the job as moving, and then ignores the key. It may also still count the job in
+     * Slurm's queue, and then asks before it hibernates the job.
+     */
     private static void typeUntil(String state, BatchJob job, ConsoleAtDesk console, String chip, String key) {
         Waits.until("the key " + key + " makes the job " + state, BatchJob.TIMEOUT, () -> {
             console.typeIfShown(chip, key);
+            console.typeIfShown("#question-confirm", "SPACE");
             return job.field("State").equals(state);
         });
     }
