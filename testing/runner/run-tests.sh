@@ -51,7 +51,7 @@ choose_seed() { # SCOPE
       seed=$((RANDOM * 32768 + RANDOM + 1))
     fi
   fi
-  [ "$1" != ALL ] || printf '%s\n' "$seed" >"$failed_seed_file"
+  [ "$1" != ALL ] || [ -e "$failed_seed_file" ] || printf '%s\n' "$seed" >"$failed_seed_file"
 }
 
 # Saves the seed of a failed run. Forgets it when all tests have passed with it.
@@ -60,8 +60,8 @@ remember_seed() { # SCOPE STATUS
   if [ "$2" -ne 0 ]; then
     printf '%s\n' "$seed" >"$failed_seed_file"
     say "the seed was $seed; the next ./fulcrum test --all repeats it, as --seed $seed does in any clone"
-  elif [ "$1" = ALL ]; then
-    rm -f "$failed_seed_file"
+  elif [ "$1" = ALL ] && [ "$seed" = "$(cat "$failed_seed_file" 2>/dev/null)" ]; then
+    rm "$failed_seed_file"
   fi
 }
 
