@@ -97,9 +97,11 @@ final class AwaitedJobs {
                 .filter(StoreEntry::isJob)
                 .findFirst()
                 .flatMap(StoreEntry::label)
+                .filter(label -> label.parts().isEmpty())
                 .map(StoredJob::job)
-                .filter(Job::awaitsFirstGuard);
-        if (lone.isEmpty()) {
+                .filter(job -> job.isProtected() && job.hasPeers());
+        // A resume that has failed has raised the image's epoch, so that it looks like a hibernated part.
+        if (lone.isEmpty() || !lone.get().awaitsFirstGuard() && hasStoredFurtherPart(slurmId, uid)) {
             return false;
         }
         context.tickets().remove(slurmId, lone.get().id(), true);
@@ -109,6 +111,13 @@ final class AwaitedJobs {
             throw new OperatorException("not-now", "the job must start again, but " + e.getMessage());
         }
         return true;
+    }
+
+    private boolean hasStoredFurtherPart(String slurmId, int uid) throws OperatorException {
+        return list("", uid).stream()
+                .flatMap(entry -> entry.label().stream())
+                .map(StoredJob::job)
+                .anyMatch(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() != 0);
     }
 
     /** A listing may miss a lease that is being renamed. */

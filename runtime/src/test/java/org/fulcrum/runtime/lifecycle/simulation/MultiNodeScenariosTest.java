@@ -152,6 +152,26 @@ class MultiNodeScenariosTest {
         }
     }
 
+    /** The failed resume gives the image a later epoch. */
+    @Test
+    void scriptStartsAgainAfterAPreemptionDuringItsFirstResume() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 4, true)) {
+            UserJob job = cluster.submit(2, true, 0);
+            cluster.atFaultPoint = (machine, point) -> {
+                if (machine.name.equals("n1") && point == JobFaultPoint.JOB_TAKEN) {
+                    cluster.atFaultPoint = (_, _) -> {};
+                    cluster.slurm.model.preempt(job.slurmId, 0);
+                    machine.storeSilentUntil = cluster.time.millis() + 6_000;
+                }
+            };
+            job.mayStartAgain = true;
+
+            assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
+            assertEquals(List.of(), job.running());
+            assertFalse(cluster.store.has(job.id));
+        }
+    }
+
     /** With four nodes, the job has room elsewhere. */
     @ParameterizedTest
     @CsvSource({"2, 1, 2, 'n1,n2'", "2, 2, 1, 'n1,n2'", "4, 2, 1, 'n3,n4'"})
