@@ -158,6 +158,9 @@ class OverviewWindowTest {
                 .query();
         operator.publish(cluster.snapshot((int) -Duration.ofMinutes(10).dividedBy(Duration.ofMillis(200))));
         until(() -> robot.lookup("#attention-dead-node3").query().isDisabled());
+        // A list of tasks takes its new height in a second pass.
+        robot.interact(() -> windows.scene().getRoot().layout());
+        robot.interact(() -> windows.scene().getRoot().layout());
         assertEquals(
                 before,
                 robot.bounds(robot.lookup("#attention-memory-node7").<Node>query())

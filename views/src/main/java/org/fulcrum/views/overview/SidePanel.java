@@ -2,6 +2,8 @@ package org.fulcrum.views.overview;
 
 import java.util.List;
 import javafx.css.PseudoClass;
+import javafx.geometry.Bounds;
+import javafx.scene.Node;
 import javafx.scene.control.Button;
 import javafx.scene.control.ContentDisplay;
 import javafx.scene.layout.Priority;
@@ -35,6 +37,7 @@ final class SidePanel extends VBox {
     private final FontIcon icon = new FontIcon(Feather.CHECK_CIRCLE);
     private final Button unfold = new Button("", icon);
     private final Region space = new Region();
+    private Arrangement arranged = new Arrangement(getLayoutBounds(), List.of());
     private double windowWidth;
     private boolean isConnected = true;
     private boolean isFolded = true;
@@ -63,6 +66,26 @@ final class SidePanel extends VBox {
         VBox.setVgrow(attention, Priority.ALWAYS);
         VBox.setVgrow(space, Priority.ALWAYS);
         hoverProperty().subscribe(this::render);
+        attention.hoverProperty().subscribe(this::requestLayout);
+    }
+
+    /**
+     * While the pointer is over the problems, the lists above them keep their heights, so that no row moves away. A
+     * list that appears or a new size of the panel ends that.
+     */
+    @Override
+    protected void layoutChildren() {
+        Arrangement wanted = new Arrangement(getLayoutBounds(), getManagedChildren());
+        if (!attention.isHover() || !arranged.covers(wanted)) {
+            super.layoutChildren();
+            arranged = wanted;
+        }
+    }
+
+    private record Arrangement(Bounds bounds, List<Node> lists) {
+        boolean covers(Arrangement other) {
+            return bounds.equals(other.bounds) && lists.containsAll(other.lists);
+        }
     }
 
     private void pin(boolean pins) {
