@@ -193,11 +193,16 @@ class MpiProgramsTest {
         builder.environment().put("OMPI_ALLOW_RUN_AS_ROOT_CONFIRM", "1");
         // Ranks that wait poll in a loop, and there may be fewer processors than ranks.
         builder.environment().put("OMPI_MCA_mpi_yield_when_idle", "1");
+        // By default, hwloc connects to all X servers of the machine, and waits for them without a timeout.
+        builder.environment().put("HWLOC_COMPONENTS", "-gl");
         Process process = builder.start();
         if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
-            process.destroy();
-            process.waitFor();
-            throw new AssertionError(command + " did not end within " + MAX_SECONDS + " s; it wrote "
+            List<ProcessHandle> started = process.descendants().toList();
+            String wait = Files.readString(Path.of("/proc", Long.toString(process.pid()), "wchan"));
+            process.destroyForcibly();
+            started.forEach(ProcessHandle::destroyForcibly);
+            throw new AssertionError(command + " did not end within " + MAX_SECONDS + " s; it has " + started.size()
+                    + " ranks, waits in " + wait + ", and wrote "
                     + Files.readString(output) + Files.readString(errors));
         }
         return new RunResult(process.exitValue(), Files.readString(output), Files.readString(errors));
