@@ -51,7 +51,11 @@ final class JobCopy {
         return isAlive && !isFrozen;
     }
 
+    /** Does nothing to a dead copy. */
     void resume() {
+        if (!isAlive) {
+            return;
+        }
         isFrozen = false;
         machine.cluster.time.require(
                 owner.running().stream()

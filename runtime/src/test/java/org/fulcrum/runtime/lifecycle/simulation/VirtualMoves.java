@@ -148,9 +148,7 @@ record VirtualMoves(VirtualDaemon daemon) {
                 .guard
                 .filter(_ -> !side.image.isEmpty() && side.copy.job.position() == 0)
                 .ifPresent(guard -> protect(side.copy, guard));
-        if (side.copy.isAlive) {
-            side.copy.resume();
-        }
+        side.copy.resume();
     }
 
     /** The images of parts that have hibernated one by one are no checkpoint. */
