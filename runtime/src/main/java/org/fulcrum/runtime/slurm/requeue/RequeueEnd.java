@@ -52,6 +52,7 @@ record RequeueEnd(RequeueState state) {
         }
         // The node that resumes a stored job in a new allocation settles its ticket.
         boolean isSettledByResume = hasResumedHere()
+                || hasRestartedHere()
                 || state.fate() == JobProcesses.Fate.IS_STORED
                         && living.filter(found -> found.restarts() > ticket.restarts()
                                         || !found.isOn(state.context().self()))
@@ -65,6 +66,13 @@ record RequeueEnd(RequeueState state) {
 
     private boolean hasResumedHere() {
         return state.record().isPaused() && state.fate() == JobProcesses.Fate.HAS_LEFT;
+    }
+
+    /** A protected job can die during its handover. The handover's end time then belongs to an earlier allocation. */
+    private boolean hasRestartedHere() {
+        return state.context().jobs().running().stream()
+                .anyMatch(job -> job.id().equals(state.job().id())
+                        && job.epoch() > state.job().epoch());
     }
 
     private void settle(Ticket ticket) throws IOException {
