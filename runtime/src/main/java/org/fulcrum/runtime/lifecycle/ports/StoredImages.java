@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
 
 /** The images in the checkpoint directory, as the steps of Slurm jobs use them. Thread-safe. */
 public interface StoredImages {
@@ -37,6 +39,24 @@ public interface StoredImages {
     /** Returns whether all further parts of a job are stored. */
     default boolean hasAllFurtherParts(Job first) throws OperatorException {
         return storedFurtherParts(first).size() >= first.parts().size() - 1;
+    }
+
+    /**
+     * Returns whether the image of a first part contains the further parts, or these are stored, too. An image from
+     * which a part has resumed does not count, because that part may have run.
+     */
+    default boolean isWhole(StoredJob first) throws OperatorException {
+        for (int position = first.parts().size() + 1;
+                position < first.job().parts().size();
+                position++) {
+            if (imageOf(first.job().idOfPart(position))
+                    .flatMap(StoreEntry::lease)
+                    .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)
+                    .isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

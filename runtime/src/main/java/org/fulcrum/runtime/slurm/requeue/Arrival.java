@@ -150,8 +150,8 @@ final class Arrival implements JobSteps {
                     Obstacle.RESTART.blocker("it has restarted " + StoredJob.Checkpoint.MAX_RESTARTS
                             + " times from the same checkpoint"));
         }
-        Optional<Job> stored =
-                context.images().imageOf(jobId).flatMap(StoreEntry::label).map(StoredJob::job);
+        Optional<StoredJob> label = context.images().imageOf(jobId).flatMap(StoreEntry::label);
+        Optional<Job> stored = label.map(StoredJob::job);
         List<Part> parts = stored.map(Job::parts).orElse(List.of());
         // With a closed ticket, an early end of the job would count as a further requeue.
         if (present.filter(found -> found.isOutdated(job)).isPresent()
@@ -165,7 +165,15 @@ final class Arrival implements JobSteps {
             return requeueInOrder(job, "its allocation has other numbers of nodes or CPUs than its parts need");
         }
         Optional<Ticket> ticket = present.filter(Ticket::isOpen);
-        Optional<Reason> failure = attempt(job, ticket);
+        // While the ticket is open, no further part resumes. So a part without an image has died.
+        boolean isLone =
+                ticket.isPresent() && label.isPresent() && !context.images().isWhole(label.get());
+        if (isLone && ticket.orElseThrow().isOfRestart()) { // the next proxy starts the script again
+            return requeueInOrder(job, "its further parts have no checkpoint");
+        }
+        Optional<Reason> failure = isLone
+                ? Optional.of(Obstacle.STORAGE.blocker("a further part of the job is not stored"))
+                : attempt(job, ticket);
         if (failure.isEmpty()) {
             context.reached(SlurmFaultPoint.SLURM_RESUMED);
             if (ticket.isPresent()) {

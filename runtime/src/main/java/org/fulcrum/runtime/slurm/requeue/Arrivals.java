@@ -33,12 +33,14 @@ record Arrivals(SlurmContext context) {
      */
     void noteIfStored(String partId, String slurmId) throws OperatorException {
         JobStatus status = context.controller().status(partId);
-        if (!status.has(JobOperation.ARRIVAL)
-                && !status.has(JobOperation.FIRST_GUARD)
-                && context.images().imageOf(partId).flatMap(StoreEntry::label).stream()
-                        .anyMatch(label -> label.job().slurmId().equals(slurmId))) {
+        if (!status.has(JobOperation.ARRIVAL) && !status.has(JobOperation.FIRST_GUARD) && isStored(partId, slurmId)) {
             note(partId, slurmId);
         }
+    }
+
+    private boolean isStored(String partId, String slurmId) throws OperatorException {
+        return context.images().imageOf(partId).flatMap(StoreEntry::label).stream()
+                .anyMatch(label -> label.job().slurmId().equals(slurmId));
     }
 
     /** Lets the parts of a Slurm job ask Slurm now. */
@@ -75,9 +77,7 @@ record Arrivals(SlurmContext context) {
                 .filter(status -> Arrival.in(status).orElseThrow().isLimited())
                 .flatMap(status -> status.open(JobOperation.ARRIVAL).flatMap(OpenOperation::stepEnd).stream())
                 .forEach(CompletableFuture::join);
-        if (context.controller().snapshot().stream()
-                .flatMap(status -> status.copy().stream())
-                .anyMatch(copy -> copy.slurmId().equals(request.slurmId()) && copy.position() != 0)) {
+        if (mayResumeFurtherPart(request.slurmId())) {
             // The requeue would kill this part if its resume succeeds later.
             return new MoveResult.Refused(
                     List.of(Reason.blocker("not-now", "the last move of a part has not ended on " + context.self())));
@@ -97,5 +97,19 @@ record Arrivals(SlurmContext context) {
             }
         }
         return result.withWarnings(List.copyOf(warnings));
+    }
+
+    /** A part that is getting its guard is stored for a moment, and then resumes whatever the ticket says. */
+    private boolean mayResumeFurtherPart(String slurmId) throws OperatorException {
+        for (JobStatus status : context.controller().snapshot()) {
+            if (!status.id().equals(Job.wholeId(status.id()))
+                    && (status.copy()
+                                    .filter(copy -> copy.slurmId().equals(slurmId))
+                                    .isPresent()
+                            || status.has(JobOperation.FIRST_GUARD) && isStored(status.id(), slurmId))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

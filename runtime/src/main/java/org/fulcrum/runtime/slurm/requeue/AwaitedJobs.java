@@ -50,7 +50,7 @@ final class AwaitedJobs {
         }
         if (job.filter(found -> found.demands().nodeCount() > 1).isPresent()
                 && ticket.map(Ticket::isOfRestart).orElse(true)
-                && discardLoneFirstPart(slurmId, uid)) {
+                && discardLoneFirstPart(slurmId, uid, ticket)) {
             return Optional.empty();
         }
         if (ticket.filter(Ticket::isOpen).isPresent()) {
@@ -89,19 +89,20 @@ final class AwaitedJobs {
     }
 
     /**
-     * Ends a job whose first part was stored only in order to get its guard. The further parts ran meanwhile, and have
-     * ended with their allocation. Returns false for any other job.
+     * Ends a protected job that has only an image of its first part, because it was requeued while it got its guards.
+     * The further parts ran meanwhile, and have ended with their allocation. Returns false for any other job.
      */
-    private boolean discardLoneFirstPart(String slurmId, int uid) throws IOException, OperatorException {
-        Optional<Job> lone = entriesOf(slurmId, uid).stream()
+    private boolean discardLoneFirstPart(String slurmId, int uid, Optional<Ticket> ticket)
+            throws IOException, OperatorException {
+        Optional<StoredJob> label = entriesOf(slurmId, uid).stream()
                 .filter(StoreEntry::isJob)
                 .findFirst()
-                .flatMap(StoreEntry::label)
-                .filter(label -> label.parts().isEmpty())
-                .map(StoredJob::job)
-                .filter(job -> job.isProtected() && job.hasPeers());
-        // A resume that has failed has raised the image's epoch, so that it looks like a hibernated part.
-        if (lone.isEmpty() || !lone.get().awaitsFirstGuard() && hasStoredFurtherPart(slurmId, uid)) {
+                .flatMap(StoreEntry::label);
+        // Without an open ticket, the further parts of a hibernated job may have resumed already.
+        Optional<Job> lone = label.map(StoredJob::job)
+                .filter(job ->
+                        job.awaitsFirstGuard() || ticket.filter(Ticket::isOpen).isPresent());
+        if (lone.isEmpty() || context.images().isWhole(label.orElseThrow())) {
             return false;
         }
         context.tickets().remove(slurmId, lone.get().id(), true);
@@ -111,13 +112,6 @@ final class AwaitedJobs {
             throw new OperatorException("not-now", "the job must start again, but " + e.getMessage());
         }
         return true;
-    }
-
-    private boolean hasStoredFurtherPart(String slurmId, int uid) throws OperatorException {
-        return list("", uid).stream()
-                .flatMap(entry -> entry.label().stream())
-                .map(StoredJob::job)
-                .anyMatch(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() != 0);
     }
 
     /** A listing may miss a lease that is being renamed. */

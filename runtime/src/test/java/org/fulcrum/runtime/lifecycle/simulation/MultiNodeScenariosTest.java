@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
@@ -169,6 +170,46 @@ class MultiNodeScenariosTest {
             assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
             assertEquals(List.of(), job.running());
             assertFalse(cluster.store.has(job.id));
+        }
+    }
+
+    /** The proxy of the next allocation decides by the ticket, because its daemon is dead. */
+    @Test
+    void scriptStartsAgainIfItsLoneFirstPartArrivesWithoutADaemon() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = cluster.submit(2, true, 0);
+            cluster.atFaultPoint = (machine, point) -> {
+                if (machine.name.equals("n1") && point == JobFaultPoint.JOB_STORED) {
+                    cluster.atFaultPoint = (_, _) -> {};
+                    cluster.machine("n2").killDaemon(90_000);
+                    machine.powerOff(300_000);
+                }
+            };
+            job.mayStartAgain = true;
+
+            assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
+            assertEquals(List.of(), job.running());
+            assertFalse(cluster.store.has(job.id));
+        }
+    }
+
+    /** The daemon of the first part has restarted, and no longer knows that the second part is getting its guard. */
+    @Test
+    void hibernationDoesNotLoseAPartThatIsGettingItsGuard() {
+        for (long delayMillis = 4_000; delayMillis < 7_000; delayMillis += 100) {
+            try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+                UserJob job = cluster.submit(2, true, 0);
+                cluster.atFaultPoint = (machine, _) -> {
+                    cluster.atFaultPoint = (_, _) -> {};
+                    cluster.machine("n1").killDaemon(1_000);
+                    machine.storeSilentUntil = cluster.time.millis() + 4_000;
+                };
+                cluster.time.run(delayMillis);
+                cluster.move(job.running().getFirst(), Job.STORAGE);
+
+                new Recovery(cluster, () -> true).await();
+                assertEquals(2, job.running().size());
+            }
         }
     }
 
