@@ -30,6 +30,8 @@ public final class ConsoleAtDesk implements AutoCloseable {
     /** Starts a console that uses the certificate of a person instead of the cluster key. */
     ConsoleAtDesk(Lab lab, Path log, Optional<Path> certificate) {
         List<String> command = new ArrayList<>(List.of(
+                // The kernel shares the CPUs between sessions. In the test's session, several consoles would starve.
+                "setsid",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 // The second compiler and the default collector would take a CPU from the nodes.
                 "-XX:TieredStopAtLevel=1",
