@@ -332,13 +332,35 @@ static void prepare_script(void)
 	part_begin_first(part_order[TOOLS]);
 }
 
-/* A part must be no child of the runtime, whose JDK would take the part's stops from the tracer. */
+/*
+ * A part must be no child of the runtime, whose JDK would take the part's stops from the tracer. The JDK closes the output
+ * of a child that has ended, so the parent stays until it has passed on the line with the part's pid.
+ */
+static void become_orphan(void)
+{
+	char line[32];
+	ssize_t length;
+	int ends[2];
+	pid_t child;
+
+	if (pipe(ends) != 0 || (child = fork()) < 0)
+		err(EX_OSERR, "cannot start a part of the job");
+	if (child == 0) {
+		dup2(ends[1], STDOUT_FILENO);
+		close(ends[0]);
+		close(ends[1]);
+		return;
+	}
+	close(ends[1]);
+	length = read(ends[0], line, sizeof(line));
+	_exit(length > 0 && write(STDOUT_FILENO, line, (size_t)length) == length ? EXIT_SUCCESS : EX_OSERR);
+}
+
 static _Noreturn void start_part(struct texts order, bool is_script)
 {
 	size_t owner = VARIABLES;
 
-	if (fork() != 0)
-		_exit(EXIT_SUCCESS);
+	become_orphan();
 	setsid();
 	if (is_script)
 		script_connect(order.items[JOB]);

@@ -239,6 +239,7 @@ class UpgradeTest {
      * {@code steps}.
      */
     private final class StepJob {
+        private static final int MAX_STARTS = 5;
         private static final String SCRIPT = """
     set -e; echo $FULCRUM_JOB >id; echo 0 | tee sum >last; touch input{1,2,3}
     for i in 1 2 3; do
@@ -257,6 +258,25 @@ class UpgradeTest {
             Files.writeString(directory.resolve("steps.sh"), SCRIPT);
             String command =
                     options.contains("--nodes") ? "ssh n2 \"cd $PWD; FULCRUM_JOB=$FULCRUM_JOB bash steps.sh\"" : SCRIPT;
+            start(home, options, command);
+            for (int attempt = 1; attempt < MAX_STARTS && hasMissedItsPart(); attempt++) {
+                Files.delete(directory.resolve("out"));
+                start(home, options, command);
+            }
+        }
+
+        /** On a busy machine, a node of release 0.4 can miss the pid of a new part. It then refuses the job. */
+        private boolean hasMissedItsPart() {
+            Path id = directory.resolve("id");
+            Waits.until(
+                    "the job starts",
+                    Duration.ofMinutes(2),
+                    () -> Files.exists(id) || text("out").contains("before it took the connection"),
+                    () -> text("out"));
+            return !Files.exists(id);
+        }
+
+        private void start(String home, String options, String command) {
             lab.exec(
                             home,
                             "setpriv",
@@ -268,7 +288,7 @@ class UpgradeTest {
                             directory.toString(),
                             "bash",
                             "-c",
-                            "touch steps; exec setsid -f fulcrum run " + options
+                            "touch steps out; exec setsid -f fulcrum run " + options
                                     + " -- bash -c \"$0\" </dev/null >>out 2>&1",
                             command)
                     .requireSuccess();

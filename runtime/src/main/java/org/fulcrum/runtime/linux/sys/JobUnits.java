@@ -32,7 +32,11 @@ public final class JobUnits {
         if (JOB_SOCKET == null) {
             Process process = ChildProcesses.start(
                     new ProcessBuilder(jobProgram.toString()).redirectError(ProcessBuilder.Redirect.INHERIT));
-            return handOver(words, process.getOutputStream(), process.getInputStream());
+            int pid = handOver(words, process.getOutputStream(), process.getInputStream());
+            if (pid != process.pid()) { // the process must be an orphan before anything examines it
+                Process unusedEnded = process.onExit().join();
+            }
+            return pid;
         }
         SocketChannel unit = SocketChannel.open(UnixDomainSocketAddress.of(JOB_SOCKET));
         return handOver(words, Channels.newOutputStream(unit), Channels.newInputStream(unit));
