@@ -23,6 +23,11 @@ public final class SlurmException extends IOException {
         return mentions("reservation is invalid");
     }
 
+    /** Returns whether the command has come too late, because its job has ended. */
+    public boolean hasJobEnded() {
+        return mentions("has already finished");
+    }
+
     /** Returns whether the controller has not answered. */
     public boolean isTimeout() {
         return mentions("timed out") || mentions("Unable to contact");

@@ -60,7 +60,13 @@ public record KeptRooms(SlurmController slurm) {
 
     /** Takes a job out of its room, and removes the room. */
     public void remove(SlurmJob job, String jobId) throws IOException {
-        slurm.change(job.id(), now -> has(now) && !now.isOver() ? List.of("ReservationName=") : List.of());
+        try {
+            slurm.change(job.id(), now -> has(now) && !now.isOver() ? List.of("ReservationName=") : List.of());
+        } catch (SlurmException failed) {
+            if (!failed.hasJobEnded()) {
+                throw failed;
+            }
+        }
         slurm.removeReservation(PREFIX + jobId);
     }
 
