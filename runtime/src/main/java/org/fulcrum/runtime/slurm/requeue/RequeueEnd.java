@@ -52,7 +52,7 @@ record RequeueEnd(RequeueState state) {
         }
         // The node that resumes a stored job in a new allocation settles its ticket.
         boolean isSettledByResume = hasResumedHere()
-                || hasRestartedHere()
+                || living.filter(this::isLeftToARestart).isPresent()
                 || state.fate() == JobProcesses.Fate.IS_STORED
                         && living.filter(found -> found.restarts() > ticket.restarts()
                                         || !found.isOn(state.context().self()))
@@ -69,7 +69,11 @@ record RequeueEnd(RequeueState state) {
     }
 
     /** A protected job can die during its handover. The handover's end time then belongs to an earlier allocation. */
-    private boolean hasRestartedHere() {
+    private boolean isLeftToARestart(SlurmJob slurmJob) {
+        if (state.fate() == JobProcesses.Fate.HAS_ENDED) {
+            return state.job().isProtected()
+                    && slurmJob.restarts() > state.ticket().restarts();
+        }
         return state.context().jobs().running().stream()
                 .anyMatch(job -> job.id().equals(state.job().id())
                         && job.epoch() > state.job().epoch());
