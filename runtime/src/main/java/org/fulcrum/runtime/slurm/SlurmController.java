@@ -130,6 +130,17 @@ public final class SlurmController {
                 .toArray(String[]::new));
     }
 
+    /** Takes a job out of its reservation, unless the job has just ended. */
+    public void leaveReservation(SlurmJob job) throws IOException {
+        try {
+            update(job, "ReservationName=");
+        } catch (SlurmException failed) {
+            if (!failed.hasJobEnded()) {
+                throw failed;
+            }
+        }
+    }
+
     /**
      * Reads a job again, and changes it with one order. No other thread of this runtime changes its AdminComment
      * meanwhile.

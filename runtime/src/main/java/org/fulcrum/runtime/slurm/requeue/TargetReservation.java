@@ -92,7 +92,7 @@ final class TargetReservation {
     /** Slurm removes no reservation that a job has. */
     void remove(Optional<SlurmJob> living) throws IOException {
         if (living.isPresent() && living.get().reservation().equals(name)) {
-            context.slurm().update(living.get(), "ReservationName=");
+            context.slurm().leaveReservation(living.get());
         }
         context.slurm().removeReservation(name);
         reservedNode = "";

@@ -35,7 +35,7 @@ record Tickets(SlurmController slurm, NodeClock clock) {
         if (!keepsRoom && KeptRooms.has(job)) {
             rooms().remove(job, ticket.job());
         } else if (!keepsRoom && !job.reservation().isEmpty()) {
-            slurm.update(job, "ReservationName=");
+            slurm.leaveReservation(job);
         }
         if (ticket.state() == Ticket.State.HELD) {
             slurm.change(
@@ -100,7 +100,7 @@ record Tickets(SlurmController slurm, NodeClock clock) {
     /** Removes the reservation in which a job has started. Slurm would end the job with that reservation. */
     void leaveReservation(SlurmJob job, String jobId) throws IOException {
         if (job.reservation().equals(BatchProxy.reservationOf(jobId))) {
-            slurm.update(job, "ReservationName=");
+            slurm.leaveReservation(job);
             slurm.removeReservation(job.reservation());
         } else if (KeptRooms.has(job)) {
             rooms().remove(job, jobId);

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.slurm.SiteReservations;
@@ -60,12 +61,9 @@ public record KeptRooms(SlurmController slurm) {
 
     /** Takes a job out of its room, and removes the room. */
     public void remove(SlurmJob job, String jobId) throws IOException {
-        try {
-            slurm.change(job.id(), now -> has(now) && !now.isOver() ? List.of("ReservationName=") : List.of());
-        } catch (SlurmException failed) {
-            if (!failed.hasJobEnded()) {
-                throw failed;
-            }
+        Optional<SlurmJob> inRoom = slurm.job(job.id()).filter(now -> has(now) && !now.isOver());
+        if (inRoom.isPresent()) {
+            slurm.leaveReservation(inRoom.get());
         }
         slurm.removeReservation(PREFIX + jobId);
     }
