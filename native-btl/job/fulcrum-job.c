@@ -24,6 +24,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -334,7 +335,8 @@ static void prepare_script(void)
 
 /*
  * A part must be no child of the runtime, whose JDK would take the part's stops from the tracer. The JDK closes the output
- * of a child that has ended, so the parent stays until it has passed on the line with the part's pid.
+ * of a child that has ended, so the parent stays until it has passed on the line with the part's pid. The socket of
+ * systemd stays open. There the parent ends at once, because the runtime cannot wait for its end.
  */
 static void become_orphan(void)
 {
@@ -343,6 +345,11 @@ static void become_orphan(void)
 	int ends[2];
 	pid_t child;
 
+	if (isfdtype(STDOUT_FILENO, S_IFSOCK) > 0) {
+		if (fork() != 0)
+			_exit(EXIT_SUCCESS);
+		return;
+	}
 	if (pipe(ends) != 0 || (child = fork()) < 0)
 		err(EX_OSERR, "cannot start a part of the job");
 	if (child == 0) {
