@@ -30,10 +30,10 @@ public final class Display implements BeforeAllCallback {
     private static final int START_TIMEOUT_SECONDS = 60;
     /**
      * Starts Xvfb without key repeat (-r). With key repeat, a key counts several times if the machine pauses while a
-     * test presses it.
+     * test presses it. A reset after the last client would drop a client that is just connecting.
      */
     private static final String XVFB_COMMAND =
-            "Xvfb -r -displayfd 1 -screen 0 1600x1000x24 -nolisten tcp 2>/dev/null & cat >/dev/null; kill $!";
+            "Xvfb -r -noreset -displayfd 1 -screen 0 1600x1000x24 -nolisten tcp 2>/dev/null & cat >/dev/null; kill $!";
 
     @Override
     public void beforeAll(ExtensionContext context) {
