@@ -29,16 +29,12 @@ public interface StoredImages {
 
     /** Returns the ids of a job's further parts that are stored. */
     default List<String> storedFurtherParts(Job first) throws OperatorException {
-        List<String> stored = new ArrayList<>();
-        for (int position = 1; position < first.parts().size(); position++) {
-            imageOf(first.idOfPart(position)).map(StoreEntry::jobId).ifPresent(stored::add);
-        }
-        return stored;
+        return imagesOfParts(first, 1).stream().map(StoreEntry::jobId).toList();
     }
 
     /** Returns whether all further parts of a job are stored. */
     default boolean hasAllFurtherParts(Job first) throws OperatorException {
-        return storedFurtherParts(first).size() >= first.parts().size() - 1;
+        return imagesOfParts(first, 1).size() >= first.parts().size() - 1;
     }
 
     /**
@@ -46,17 +42,20 @@ public interface StoredImages {
      * which a part has resumed does not count, because that part may have run.
      */
     default boolean isWhole(StoredJob first) throws OperatorException {
-        for (int position = first.parts().size() + 1;
-                position < first.job().parts().size();
-                position++) {
-            if (imageOf(first.job().idOfPart(position))
-                    .flatMap(StoreEntry::lease)
-                    .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)
-                    .isEmpty()) {
-                return false;
-            }
+        int contained = first.parts().size() + 1;
+        long separate = imagesOfParts(first.job(), contained).stream()
+                .flatMap(image -> image.lease().stream())
+                .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)
+                .count();
+        return contained + separate >= first.job().parts().size();
+    }
+
+    private List<StoreEntry> imagesOfParts(Job first, int fromPosition) throws OperatorException {
+        List<StoreEntry> images = new ArrayList<>();
+        for (int position = fromPosition; position < first.parts().size(); position++) {
+            imageOf(first.idOfPart(position)).ifPresent(images::add);
         }
-        return true;
+        return images;
     }
 
     /**

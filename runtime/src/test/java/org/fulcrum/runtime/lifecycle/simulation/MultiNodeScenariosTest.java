@@ -135,6 +135,13 @@ class MultiNodeScenariosTest {
         }
     }
 
+    private static void assertStartsAgain(VirtualCluster cluster, UserJob job) {
+        job.mayStartAgain = true;
+        assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
+        assertEquals(List.of(), job.running());
+        assertFalse(cluster.store.has(job.id));
+    }
+
     /** The second part was running, and is in no image. */
     @Test
     void scriptStartsAgainAfterAPowerFailureAtTheStartOfItsProtection() {
@@ -145,11 +152,8 @@ class MultiNodeScenariosTest {
                     machine.powerOff(100_000);
                 }
             };
-            job.mayStartAgain = true;
 
-            assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
-            assertEquals(List.of(), job.running());
-            assertFalse(cluster.store.has(job.id));
+            assertStartsAgain(cluster, job);
         }
     }
 
@@ -165,11 +169,8 @@ class MultiNodeScenariosTest {
                     machine.storeSilentUntil = cluster.time.millis() + 6_000;
                 }
             };
-            job.mayStartAgain = true;
 
-            assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
-            assertEquals(List.of(), job.running());
-            assertFalse(cluster.store.has(job.id));
+            assertStartsAgain(cluster, job);
         }
     }
 
@@ -185,11 +186,8 @@ class MultiNodeScenariosTest {
                     machine.powerOff(300_000);
                 }
             };
-            job.mayStartAgain = true;
 
-            assertTrue(cluster.time.runUntil(300_000, () -> job.hasStartedAgain));
-            assertEquals(List.of(), job.running());
-            assertFalse(cluster.store.has(job.id));
+            assertStartsAgain(cluster, job);
         }
     }
 

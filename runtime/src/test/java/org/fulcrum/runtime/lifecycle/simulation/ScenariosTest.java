@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.job.Job;
@@ -28,15 +27,6 @@ class ScenariosTest {
         return job.running().getFirst();
     }
 
-    private static void onceAt(VirtualCluster cluster, Enum<?> wanted, Consumer<VirtualMachine> fault) {
-        cluster.atFaultPoint = (machine, point) -> {
-            if (point == wanted) {
-                cluster.atFaultPoint = (_, _) -> {};
-                fault.accept(machine);
-            }
-        };
-    }
-
     private static void assertSurvives(VirtualCluster cluster, UserJob job) {
         cluster.time.run(1_000);
         new Recovery(cluster, () -> true).await();
@@ -47,7 +37,7 @@ class ScenariosTest {
     void onlyItsOwnNodeResumesANewProtectedJobAtFirst() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, false)) {
             UserJob job = cluster.submit(1, true, 1);
-            onceAt(cluster, JobFaultPoint.JOB_STORED, machine -> machine.cutOff(20_000));
+            cluster.onceAt(JobFaultPoint.JOB_STORED, machine -> machine.cutOff(20_000));
             cluster.time.run(19_000);
 
             assertTrue(cluster.store.has(job.id));
@@ -109,7 +99,7 @@ class ScenariosTest {
     void jobSurvivesIfItsDaemonIsDownAtTheEndOfTheGraceTime() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 1, false);
-            onceAt(cluster, SlurmFaultPoint.SLURM_DETACHED, machine -> machine.killDaemon(20_000));
+            cluster.onceAt(SlurmFaultPoint.SLURM_DETACHED, machine -> machine.killDaemon(20_000));
             cluster.slurm.model.preempt(job.slurmId, 10);
 
             assertSurvives(cluster, job);
@@ -120,11 +110,9 @@ class ScenariosTest {
     void partWhoseResumeIsInDoubtPreventsTheNextRequeue() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 2, false);
-            onceAt(
-                    cluster,
+            cluster.onceAt(
                     SlurmFaultPoint.SLURM_RESUMED,
-                    _ -> onceAt(
-                            cluster,
+                    _ -> cluster.onceAt(
                             JobFaultPoint.JOB_TAKEN,
                             machine -> machine.storeSilentUntil = cluster.time.millis() + 60_000));
             cluster.move(first(job), "n3");
@@ -142,10 +130,8 @@ class ScenariosTest {
     void cancellationEndsThePartsThatAreStillStored() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 2, false);
-            onceAt(
-                    cluster,
-                    SlurmFaultPoint.SLURM_RESUMED,
-                    _ -> cluster.machine("n3").killDaemon(60_000));
+            cluster.onceAt(
+                    SlurmFaultPoint.SLURM_RESUMED, _ -> cluster.machine("n3").killDaemon(60_000));
             cluster.move(first(job), "n3");
             cluster.time.run(40_000);
             assertTrue(cluster.store.has(job.partId(1)));
@@ -159,7 +145,7 @@ class ScenariosTest {
     void cancellationEndsThePartsThatAFailedHandoverHasStored() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 2, false);
-            onceAt(cluster, JobFaultPoint.JOB_STORED, machine -> machine.killDaemon(60_000));
+            cluster.onceAt(JobFaultPoint.JOB_STORED, machine -> machine.killDaemon(60_000));
             cluster.move(first(job), "n3");
             cluster.time.run(20_000);
             assertTrue(cluster.store.has(job.partId(1)));
@@ -174,7 +160,7 @@ class ScenariosTest {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 1, false);
             job.addedMinutes = 100;
-            onceAt(cluster, SlurmFaultPoint.SLURM_QUEUED, machine -> {
+            cluster.onceAt(SlurmFaultPoint.SLURM_QUEUED, machine -> {
                 machine.killDaemon(500);
                 cluster.slurm.type("scontrol", "update", "JobId=" + job.slurmId, "TimeLimit=220");
             });
@@ -222,7 +208,7 @@ class ScenariosTest {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 1, false);
             JobCopy copy = first(job);
-            onceAt(cluster, SlurmFaultPoint.SLURM_DETACHED, machine -> {
+            cluster.onceAt(SlurmFaultPoint.SLURM_DETACHED, machine -> {
                 machine.killDaemon(20_000);
                 job.hasObstacle = true;
             });
@@ -240,7 +226,7 @@ class ScenariosTest {
             cluster.move(first(job), Job.STORAGE);
             cluster.time.run(30_000);
             job.hasChangedFile = true;
-            onceAt(cluster, SlurmFaultPoint.SLURM_GIVEN_UP, machine -> machine.killDaemon(2_000));
+            cluster.onceAt(SlurmFaultPoint.SLURM_GIVEN_UP, machine -> machine.killDaemon(2_000));
             cluster.resume(job.id, cluster.machine("n3"));
             cluster.time.run(60_000);
 
@@ -256,7 +242,7 @@ class ScenariosTest {
             try (VirtualCluster cluster = new VirtualCluster(downMillis, 3, true)) {
                 UserJob job = start(cluster, 1, false);
                 long millis = downMillis;
-                onceAt(cluster, JobFaultPoint.JOB_STORED, machine -> machine.killDaemon(millis));
+                cluster.onceAt(JobFaultPoint.JOB_STORED, machine -> machine.killDaemon(millis));
                 cluster.slurm.model.preempt(job.slurmId, 9);
                 cluster.time.run(30_000);
                 assertSurvives(cluster, job);
@@ -268,7 +254,7 @@ class ScenariosTest {
     void protectedJobRestartsIfItDiesWhileItsHandoverIsInterrupted() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 1, true);
-            onceAt(cluster, SlurmFaultPoint.SLURM_DETACHED, machine -> {
+            cluster.onceAt(SlurmFaultPoint.SLURM_DETACHED, machine -> {
                 machine.cutOff(60_000);
                 machine.killDaemon(40_000);
             });
@@ -281,7 +267,7 @@ class ScenariosTest {
     void protectedJobRestartsIfItIsRequeuedRightAfterItsArrival() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 1, true);
-            onceAt(cluster, SlurmFaultPoint.SLURM_MOVED, machine -> machine.killDaemon(60_000));
+            cluster.onceAt(SlurmFaultPoint.SLURM_MOVED, machine -> machine.killDaemon(60_000));
             cluster.move(first(job), "n3");
             cluster.time.run(20_000);
             cluster.slurm.type("scontrol", "requeue", job.slurmId);
@@ -293,7 +279,7 @@ class ScenariosTest {
     void unprotectedJobStartsAgainIfItIsRequeuedRightAfterItsArrival() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 1, false);
-            onceAt(cluster, SlurmFaultPoint.SLURM_MOVED, machine -> machine.killDaemon(600_000));
+            cluster.onceAt(SlurmFaultPoint.SLURM_MOVED, machine -> machine.killDaemon(600_000));
             cluster.move(first(job), "n3");
             cluster.time.run(20_000);
             job.mayStartAgain = true;
@@ -308,7 +294,7 @@ class ScenariosTest {
             try (VirtualCluster cluster = new VirtualCluster(downMillis, 3, true)) {
                 UserJob job = start(cluster, 1, true);
                 long millis = downMillis;
-                onceAt(cluster, SlurmFaultPoint.SLURM_RESERVED, machine -> {
+                cluster.onceAt(SlurmFaultPoint.SLURM_RESERVED, machine -> {
                     machine.killDaemon(millis);
                     cluster.slurm.model.preempt(job.slurmId, 1);
                 });
@@ -323,7 +309,7 @@ class ScenariosTest {
         for (int seed = 1; seed <= 100; seed++) {
             try (VirtualCluster cluster = new VirtualCluster(seed, 3, true)) {
                 UserJob job = start(cluster, 1, true);
-                onceAt(cluster, SlurmFaultPoint.SLURM_RESERVED, _ -> {
+                cluster.onceAt(SlurmFaultPoint.SLURM_RESERVED, _ -> {
                     cluster.slurm.slowUntil = cluster.time.millis() + 8_000;
                     cluster.time.after(cluster.between(0, 2_000), () -> cluster.slurm.model.preempt(job.slurmId, 0));
                 });
@@ -339,7 +325,7 @@ class ScenariosTest {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = start(cluster, 2, false);
             JobCopy further = job.running().getLast();
-            onceAt(cluster, SlurmFaultPoint.SLURM_DETACHED, _ -> further.kill());
+            cluster.onceAt(SlurmFaultPoint.SLURM_DETACHED, _ -> further.kill());
             cluster.move(first(job), "n3");
             assertTrue(cluster.time.runUntil(120_000, cluster.orders.getLast()::isDone));
             assertInstanceOf(
@@ -354,7 +340,7 @@ class ScenariosTest {
             UserJob job = cluster.submit(1, true, 1);
             cluster.minTransferMillis = 3_000;
             cluster.minHandlerMillis = 20_000;
-            onceAt(cluster, JobFaultPoint.JOB_FROZEN, _ -> cluster.slurm.type("scontrol", "requeue", job.slurmId));
+            cluster.onceAt(JobFaultPoint.JOB_FROZEN, _ -> cluster.slurm.type("scontrol", "requeue", job.slurmId));
             assertSurvives(cluster, job);
         }
     }
@@ -363,7 +349,7 @@ class ScenariosTest {
     void cancellationEndsAJobWhoseFirstCheckpointWasInDoubt() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = cluster.submit(1, true, 1);
-            onceAt(cluster, JobFaultPoint.JOB_HANDED_OVER, machine -> machine.cutOff(30_000));
+            cluster.onceAt(JobFaultPoint.JOB_HANDED_OVER, machine -> machine.cutOff(30_000));
             cluster.time.run(25_000);
             cluster.slurm.type("scancel", job.slurmId);
             cluster.time.run(60_000);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.JobOrder;
@@ -236,6 +237,16 @@ final class VirtualCluster implements AutoCloseable {
                 asked,
                 "resume " + id,
                 daemon -> daemon.lifecycle.carryOut(new JobRequest.Resume(id, "best", false, false), ADMINISTRATOR));
+    }
+
+    /** Runs a fault on the first machine that reaches a fault point. */
+    void onceAt(Enum<?> wanted, Consumer<VirtualMachine> fault) {
+        atFaultPoint = (machine, point) -> {
+            if (point == wanted) {
+                atFaultPoint = (_, _) -> {};
+                fault.accept(machine);
+            }
+        };
     }
 
     @Override
