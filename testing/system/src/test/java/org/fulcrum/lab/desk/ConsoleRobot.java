@@ -21,6 +21,7 @@ import javafx.scene.Node;
 import javafx.scene.control.Labeled;
 import javafx.scene.control.TextArea;
 import javafx.scene.input.KeyCode;
+import javafx.scene.robot.Robot;
 import javafx.stage.Window;
 import org.fulcrum.app.Main;
 import org.fulcrum.app.Shutdown;
@@ -87,7 +88,7 @@ final class ConsoleRobot {
             case "see" -> await(words.get(1));
             case "drag" -> {
                 Node target = await(words.get(2));
-                robot.drag(await(words.get(1))).moveTo(target);
+                pointAt(words.get(1)).drag().moveTo(target);
                 follow(target);
             }
             case "gone" ->
@@ -98,16 +99,15 @@ final class ConsoleRobot {
                 return await(words.get(1)).getId();
             }
             case "drop" -> robot.drop();
-            case "add" ->
-                robot.press(KeyCode.CONTROL).clickOn(await(words.get(1))).release(KeyCode.CONTROL);
+            case "add" -> pointAt(words.get(1)).press(KeyCode.CONTROL).clickOn().release(KeyCode.CONTROL);
             case "shortcut" -> robot.push(KeyCode.CONTROL, KeyCode.valueOf(words.get(1)));
-            case "press" -> press(words.get(1));
-            case "point" -> robot.moveTo(await(words.get(1)));
+            case "press" -> pointAt(words.get(1)).clickOn();
+            case "point" -> pointAt(words.get(1));
             case "texts" -> {
                 return WaitForAsyncUtils.waitForAsyncFx(1_000L * TIMEOUT_SECONDS, () -> texts(words.get(1)));
             }
-            case "menu" -> robot.rightClickOn(await(words.get(1)));
-            case "write" -> robot.clickOn(await(words.get(1))).write(words.get(2));
+            case "menu" -> pointAt(words.get(1)).rightClickOn();
+            case "write" -> pointAt(words.get(1)).clickOn().write(words.get(2));
             case "type" -> {
                 robot.interact(() -> robot.lookup(words.get(1)).query().requestFocus());
                 robot.type(KeyCode.valueOf(words.get(2)));
@@ -148,18 +148,29 @@ final class ConsoleRobot {
     }
 
     /**
-     * Clicks on an element. Repeats the click if the window has replaced the element at that moment, as lists do with
-     * their rows.
+     * Moves the pointer until the window reports it over an element. The window may move or replace that element while
+     * the pointer is on its way.
      */
-    private void press(String selector) throws TimeoutException {
+    private FxRobot pointAt(String selector) throws TimeoutException {
         WaitForAsyncUtils.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS, () -> {
+            Node target = await(selector);
             try {
-                robot.clickOn(await(selector));
-                return true;
+                robot.moveTo(target);
             } catch (RuntimeException replaced) { // TestFX has no special exception for an element that was removed
                 return false;
             }
+            return WaitForAsyncUtils.asyncFx(() -> isUnderPointer(target)).get();
         });
+        return robot;
+    }
+
+    private static boolean isUnderPointer(Node node) {
+        if (!isShown(node)) {
+            return false;
+        }
+        node.getScene().getRoot().applyCss();
+        node.getScene().getRoot().layout();
+        return node.isHover() && node.getBoundsInLocal().contains(node.screenToLocal(new Robot().getMousePosition()));
     }
 
     /**
