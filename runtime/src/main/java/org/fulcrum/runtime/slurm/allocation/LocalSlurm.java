@@ -7,7 +7,7 @@ import java.util.Set;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 
-/** Slurm's processes and cgroups on this node. Asks no controller. Thread-safe. */
+/** Slurm's processes and cgroups on this node. Needs no answer of the controller. Thread-safe. */
 public interface LocalSlurm {
     /** Returns whether Slurm's commands are installed. */
     boolean isInstalled();
@@ -15,7 +15,7 @@ public interface LocalSlurm {
     /** Returns whether this machine is a Slurm node. */
     boolean isPresent();
 
-    /** Returns whether Slurm reboots this node, or switches it off, as soon as it is idle. */
+    /** Returns whether Slurm reboots this node, or switches it off, as soon as it is idle. May wait for 2 s. */
     boolean awaitsShutdown();
 
     /** Sets whether this node must stay open in Slurm despite a drain, because a job needs an allocation here again. */

@@ -175,18 +175,20 @@ final class Requeue implements JobSteps {
     }
 
     private RequeueRules.Facts facts(RequeueRules.Answer answer) {
-
         boolean isMoving =
                 state.context().controller().status(job().id()).copy().isPresent();
+        JobProcesses.Fate fate = state.fate();
         return new RequeueRules.Facts(
                 state.context().self(),
                 answer,
-                state.fate(),
+                fate,
                 isMoving,
                 state.waited(),
                 state.sinceRelease(),
                 state.cancelledBy().isPresent(),
-                state.context().local().awaitsShutdown());
+                fate == JobProcesses.Fate.RUNS_HERE
+                        && !state.record().isPaused()
+                        && state.context().local().awaitsShutdown());
     }
 
     private void carryOut(RequeueRules.Step step, RequeueRules.Answer answer) throws IOException {

@@ -263,6 +263,12 @@ class SlurmHandoverTest extends SlurmSite {
             run("scontrol reboot ASAP n1");
             assertStays(job, "Slurm would reboot n1");
 
+            // The node remembers the reboot until its next question to the controller.
+            Waits.until(
+                    "n1 knows of its reboot",
+                    TIMEOUT,
+                    () -> NodeRuntime.logLines(lab, "n1").stream()
+                            .anyMatch(line -> line.contains("Slurm has closed this node: Reboot ASAP")));
             run("scontrol cancel_reboot n1");
             job.migrate("n2").requireSuccess();
             assertEndsOn("n2", job);
