@@ -185,7 +185,13 @@ class BrokenStepsTest {
                         && Stream.of("n2", "n3")
                                 .allMatch(node -> lab.exec(node, "pgrep", "-x", "fulcrum-vessel")
                                                 .status()
-                                        == 1));
+                                        == 1),
+                () -> home.processes()
+                        + Stream.of("n2", "n3")
+                                .map(node -> lab.exec(node, "ps", "-eLo", "pid,tid,ppid,stat,wchan:30,comm")
+                                        .text())
+                                .toList()
+                                .toString());
         assertEquals("", lab.exec(Counter.HOME, "ls", "/run/fulcrum/journal").requireSuccess());
     }
 }
