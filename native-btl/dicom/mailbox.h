@@ -60,7 +60,8 @@ struct dicom_slot {
 	struct dicom_address peer; /* the sender, or the receiver in an outgoing slot */
 	_Atomic uint32_t holder;
 	_Atomic uint32_t offers; /* incremented for each new connection that the runtime offers to the owner */
-	uint64_t unused[4];
+	_Atomic uint32_t retries; /* only in outgoing slots: the owner's vain attempts in a row to write all records */
+	uint32_t unused[7];
 };
 
 _Static_assert(sizeof(struct dicom_slot) == 128, "as documented");

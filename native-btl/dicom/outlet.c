@@ -185,6 +185,14 @@ static void end(struct dicom_outlet *o, const struct dicom_own *own, uint32_t sl
 	dicom_mailbox_departed(&own->mailbox, slot);
 }
 
+/* The program may never call the library again. The runtime takes the slot back if this counter rests above 0. */
+static void count_retry(struct dicom_slot *entry, bool is_all_written)
+{
+	uint32_t retries = atomic_load_explicit(&entry->retries, memory_order_relaxed);
+
+	atomic_store_explicit(&entry->retries, is_all_written ? 0 : retries % UINT32_MAX + 1, memory_order_relaxed);
+}
+
 bool dicom_outlet_push(struct dicom_outlet *o, const struct dicom_own *own, uint32_t slot, bool read_now)
 {
 	struct dicom_slot *entry = slot_at(own, slot);
@@ -192,6 +200,7 @@ bool dicom_outlet_push(struct dicom_outlet *o, const struct dicom_own *own, uint
 	if (dicom_slot_enter(entry)) {
 		bool is_open = push(o, own, slot, read_now);
 
+		count_retry(entry, o->sent == atomic_load(&dicom_outgoing_ring(&own->mailbox, slot)->tail) >> 1);
 		dicom_slot_leave(entry, is_open ? DICOM_OWNER : DICOM_RUNTIME);
 		if (is_open)
 			return true;

@@ -29,6 +29,7 @@ public final class Slots {
     private static final long ADDRESS_AT = 8;
     private static final long HOLDER_AT = 88;
     private static final long OFFERS_AT = 92;
+    private static final long RETRIES_AT = 96;
     private static final VarHandle WORD =
             ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN).varHandle();
 
@@ -128,8 +129,14 @@ public final class Slots {
         return (int) WORD.getAcquire(table, slot * SLOT_BYTES + HOLDER_AT) != RUNTIME;
     }
 
+    /** Returns how often in a row the owner has failed to write all records of an outgoing slot to its connection. */
+    public int retries(int slot) {
+        return (int) WORD.getAcquire(table, slot * SLOT_BYTES + RETRIES_AT);
+    }
+
     /** Hands a slot over to the mailbox's owner, which gets a network connection for the slot. */
     public void handToOwner(int slot) {
+        WORD.setVolatile(table, slot * SLOT_BYTES + RETRIES_AT, 0);
         WORD.setVolatile(table, slot * SLOT_BYTES + HOLDER_AT, OWNER);
     }
 

@@ -23,6 +23,9 @@ final class ExpressSender implements Connections.Offer {
      */
     private static final long POLL_INTERVAL_MILLIS = 200;
 
+    /** Time for which a sender may leave records unwritten without trying again. */
+    private static final long MAX_ABSENCE_NANOS = 1_000_000_000;
+
     private final MailboxMemory mailbox;
     private final int slot;
     private final SocketBytes stream;
@@ -30,6 +33,8 @@ final class ExpressSender implements Connections.Offer {
     private volatile boolean taken;
     private boolean closed;
     private long firstPosition;
+    private int retries;
+    private long retriedNanos;
 
     /**
      * Creates a connection that the sender has not taken yet.
@@ -83,19 +88,30 @@ final class ExpressSender implements Connections.Offer {
 
     /**
      * Waits until the runtime can use the slot for this receiver again. This is the case when the sender has given the
-     * slot back. It is also the case when the connection is broken and the sender is busy with other work.
+     * slot back. It is also the case when the sender is busy with other work, while its connection is broken or its
+     * records are unwritten.
      *
      * @return false if the receiver has confirmed nothing
      */
     synchronized boolean awaitReturn() throws InterruptedException {
         while (!closed
                 && mailbox.outgoing().isHeldByOwner(slot)
-                && !(stream.peerGone() && mailbox.outgoing().takeBack(slot))) {
+                && !((stream.peerGone() || hasLeftRecords())
+                        && mailbox.outgoing().takeBack(slot))) {
             wait(POLL_INTERVAL_MILLIS);
         }
         boolean wasUsed = !closed && hasProgressed();
         close();
         return wasUsed;
+    }
+
+    private boolean hasLeftRecords() {
+        int latest = mailbox.outgoing().retries(slot);
+        if (latest != retries) {
+            retries = latest;
+            retriedNanos = System.nanoTime();
+        }
+        return retries != 0 && System.nanoTime() - retriedNanos > MAX_ABSENCE_NANOS;
     }
 
     private boolean hasProgressed() {

@@ -89,7 +89,11 @@ class ExpressLaneTest {
         }
 
         void sendAddressOf(MessagingProcess other) throws IOException {
-            input.write(other.home + " " + other.address + "\n");
+            send(other.home + " " + other.address);
+        }
+
+        void send(String line) throws IOException {
+            input.write(line + "\n");
             input.flush();
         }
 
@@ -133,6 +137,21 @@ class ExpressLaneTest {
                                 + l.kind().word())
                         .sorted()
                         .toList());
+    }
+
+    /** After its last message, a rank of Open MPI may wait for the others outside the library. */
+    @Test
+    void lastMessageArrivesAlthoughItsSenderNeverCallsTheLibraryAgain() throws Exception {
+        compile("farewell");
+        MessagingProcess sender = new MessagingProcess("farewell", "a", 0);
+        MessagingProcess receiver = new MessagingProcess("farewell", "b", 0);
+        receiver.sendAddressOf(sender);
+        sender.sendAddressOf(receiver);
+
+        String sent = sender.awaitResult();
+        receiver.send(sent);
+
+        assertEquals(Integer.parseInt(sent), Integer.parseInt(receiver.awaitResult()));
     }
 
     /**
