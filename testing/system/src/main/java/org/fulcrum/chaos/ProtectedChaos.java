@@ -95,7 +95,7 @@ final class ProtectedChaos {
 
     private void disturb(NodeOutages outages, int from, int to) throws InterruptedException, ExecutionException {
         List<Future<?>> begun = new ArrayList<>();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
             for (int number = from + 1; number <= to; number++) {
                 NodeOutages.Outage outage = NodeOutages.Outage.random(random);
                 String node = awaitVictim();

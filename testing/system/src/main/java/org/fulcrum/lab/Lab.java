@@ -286,14 +286,17 @@ public final class Lab implements AutoCloseable {
         }
     }
 
-    /** Waits for the end of a process. Reads both outputs to their ends, so that neither pipe fills up. */
+    /**
+     * Waits for the end of a process. Reads both outputs to their ends, so that neither pipe fills up. Uses no virtual
+     * threads, because their reads of pipes can block all carrier threads, and so the timeout.
+     */
     public static CommandResult awaitResult(Process process, Duration timeout) {
         CompletableFuture<byte[]> errors = CompletableFuture.supplyAsync(
                 () -> readAll(process.getErrorStream()),
-                task -> Thread.ofVirtual().start(task));
+                task -> Thread.ofPlatform().daemon().start(task));
         try {
             process.getOutputStream().close();
-            Thread alarm = Thread.ofVirtual().start(() -> killAfter(process, timeout));
+            Thread alarm = Thread.ofPlatform().daemon().start(() -> killAfter(process, timeout));
             byte[] output = readAll(process.getInputStream());
             int status = process.waitFor();
             alarm.interrupt();

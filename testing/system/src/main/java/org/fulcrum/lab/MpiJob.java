@@ -86,7 +86,7 @@ public final class MpiJob {
         command.addAll(words);
         end = CompletableFuture.supplyAsync(
                 () -> lab.exec(firstNode.name(), timeout, command.toArray(String[]::new)),
-                task -> Thread.ofVirtual().start(task));
+                task -> Thread.ofPlatform().daemon().start(task));
     }
 
     /** Returns the running ranks on all nodes, without the launcher. */

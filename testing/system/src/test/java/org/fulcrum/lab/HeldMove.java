@@ -27,7 +27,7 @@ public final class HeldMove {
         runtime.setFaultPoint(point.name(), "hold");
         result = CompletableFuture.supplyAsync(
                 () -> home.migrateWhenReady(pid, target),
-                task -> Thread.ofVirtual().start(task));
+                task -> Thread.ofPlatform().daemon().start(task));
         Waits.until("the move reaches " + point, TIMEOUT, () -> Files.exists(heldFile) || result.isDone());
         assertFalse(result.isDone(), () -> "the move ended before it reached " + point + ": " + result.join());
     }

@@ -49,7 +49,7 @@ final class Chain {
         this.lab = lab;
         this.home = home;
         program = lab.startCommand(home, "fulcrum-run", "--", "/usr/bin/python3", "-c", PROGRAM);
-        reader = Thread.ofVirtual().start(() -> read(program.inputReader()));
+        reader = Thread.ofPlatform().daemon().start(() -> read(program.inputReader()));
         awaitMore(1);
     }
 

@@ -96,7 +96,8 @@ final class FaultScene {
         boolean homeExecutesFault = node.equals(Counter.HOME) && fault != Fault.CUT;
         home.setFaultPoint(point, homeExecutesFault ? (fault == Fault.KILLED ? "kill" : "stop") : "hold");
         CompletableFuture<Answer> migrate = CompletableFuture.supplyAsync(
-                () -> requestMove(counter.pid()), task -> Thread.ofVirtual().start(task));
+                () -> requestMove(counter.pid()),
+                task -> Thread.ofPlatform().daemon().start(task));
         NodeRuntime victimRuntime = node.equals(Counter.HOME) ? home : new NodeRuntime(lab, node);
         if (!homeExecutesFault) {
             awaitHeldAtPoint(migrate);

@@ -91,7 +91,8 @@ class ConfinedJobsTest {
         try (ScriptJob job = new ScriptJob(lab, script + BWRAP + options + " bash inner.sh | sort | uniq -c")) {
             limitBandwidth(40);
             CompletableFuture<Lab.CommandResult> move = CompletableFuture.supplyAsync(
-                    () -> job.migrate("n2"), task -> Thread.ofVirtual().start(task));
+                    () -> job.migrate("n2"),
+                    task -> Thread.ofPlatform().daemon().start(task));
             boolean hasRounds = KernelFeatures.has(KernelFeature.WRITE_TRACKING);
             Waits.until("pages arrive before the freeze", ScriptJob.TIMEOUT, () -> !hasRounds || hasLargeAgent("n2"));
             Files.writeString(job.file("leave"), "");

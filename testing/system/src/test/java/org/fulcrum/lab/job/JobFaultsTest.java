@@ -47,7 +47,7 @@ class JobFaultsTest {
 
     private CompletableFuture<Lab.CommandResult> startMove(ScriptJob job) {
         return CompletableFuture.supplyAsync(
-                () -> job.migrate("n2"), task -> Thread.ofVirtual().start(task));
+                () -> job.migrate("n2"), task -> Thread.ofPlatform().daemon().start(task));
     }
 
     private void assertEndsOnlyOn(String node, ScriptJob job) throws IOException {

@@ -152,7 +152,7 @@ final class PartsJob implements AutoCloseable {
 
     CompletableFuture<Lab.CommandResult> startMove(String part, String node) {
         return CompletableFuture.supplyAsync(
-                () -> migrate(part, node), task -> Thread.ofVirtual().start(task));
+                () -> migrate(part, node), task -> Thread.ofPlatform().daemon().start(task));
     }
 
     /**

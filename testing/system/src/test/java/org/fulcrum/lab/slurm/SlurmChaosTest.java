@@ -84,7 +84,7 @@ class SlurmChaosTest extends SlurmSite {
                 };
                 CompletableFuture<Lab.CommandResult> step = CompletableFuture.supplyAsync(
                         () -> lab.exec("n4", TIMEOUT, "sh", "-c", script),
-                        task -> Thread.ofVirtual().start(task));
+                        task -> Thread.ofPlatform().daemon().start(task));
                 Waits.until(
                         script + " ends",
                         TIMEOUT,

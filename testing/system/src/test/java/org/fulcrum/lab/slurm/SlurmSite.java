@@ -102,7 +102,7 @@ abstract class SlurmSite {
 
     final CompletableFuture<Lab.CommandResult> startMove(BatchJob job) {
         return CompletableFuture.supplyAsync(
-                () -> job.migrate("n2"), task -> Thread.ofVirtual().start(task));
+                () -> job.migrate("n2"), task -> Thread.ofPlatform().daemon().start(task));
     }
 
     final CompletableFuture<Lab.CommandResult> holdAt(String point, BatchJob job) {
