@@ -60,7 +60,7 @@ static struct pair meet(int argc, char **argv)
 }
 
 /* Messages of this process may still be on their way. The test ends the input when both processes have all messages. */
-static void part(struct pair *pair)
+static inline void part(struct pair *pair)
 {
 	fflush(stdout);
 	while (getchar() != EOF)
