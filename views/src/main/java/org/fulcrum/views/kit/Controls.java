@@ -28,6 +28,7 @@ public final class Controls {
         Tooltip tooltip = new Tooltip(text);
         tooltip.setWrapText(true);
         tooltip.setMaxWidth(TOOLTIP_WIDTH);
+        tooltip.setConsumeAutoHidingEvents(false); // Escape must also reach an open pane
         return tooltip;
     }
 
