@@ -190,6 +190,8 @@ static void count_retry(struct dicom_slot *entry, bool is_all_written)
 {
 	uint32_t retries = atomic_load_explicit(&entry->retries, memory_order_relaxed);
 
+	if (is_all_written && retries == 0)
+		return;
 	atomic_store_explicit(&entry->retries, is_all_written ? 0 : retries % UINT32_MAX + 1, memory_order_relaxed);
 }
 
