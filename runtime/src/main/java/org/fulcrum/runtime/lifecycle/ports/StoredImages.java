@@ -3,6 +3,7 @@ package org.fulcrum.runtime.lifecycle.ports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.core.residency.ImageLease;
@@ -29,12 +30,16 @@ public interface StoredImages {
 
     /** Returns the ids of a job's further parts that are stored. */
     default List<String> storedFurtherParts(Job first) throws OperatorException {
-        return imagesOfParts(first, 1).stream().map(StoreEntry::jobId).toList();
+        List<String> ids = new ArrayList<>();
+        for (int position = 1; position < first.parts().size(); position++) {
+            imageOf(first.idOfPart(position)).map(StoreEntry::jobId).ifPresent(ids::add);
+        }
+        return ids;
     }
 
     /** Returns whether all further parts of a job are stored. */
     default boolean hasAllFurtherParts(Job first) throws OperatorException {
-        return imagesOfParts(first, 1).size() >= first.parts().size() - 1;
+        return hasImagesOfParts(first, 1, _ -> true);
     }
 
     /**
@@ -42,20 +47,22 @@ public interface StoredImages {
      * which a part has resumed does not count, because that part may have run.
      */
     default boolean isWhole(StoredJob first) throws OperatorException {
-        int contained = first.parts().size() + 1;
-        long separate = imagesOfParts(first.job(), contained).stream()
-                .flatMap(image -> image.lease().stream())
-                .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)
-                .count();
-        return contained + separate >= first.job().parts().size();
+        return hasImagesOfParts(
+                first.job(),
+                first.parts().size() + 1,
+                image -> image.lease()
+                        .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED)
+                        .isPresent());
     }
 
-    private List<StoreEntry> imagesOfParts(Job first, int fromPosition) throws OperatorException {
-        List<StoreEntry> images = new ArrayList<>();
+    private boolean hasImagesOfParts(Job first, int fromPosition, Predicate<StoreEntry> counts)
+            throws OperatorException {
         for (int position = fromPosition; position < first.parts().size(); position++) {
-            imageOf(first.idOfPart(position)).ifPresent(images::add);
+            if (imageOf(first.idOfPart(position)).filter(counts).isEmpty()) {
+                return false;
+            }
         }
-        return images;
+        return true;
     }
 
     /**
