@@ -475,7 +475,7 @@ public final class Body implements AutoCloseable {
         vessel.kill();
         // The tracer must be closed before the vessel. While threads are traced, only the tracer is notified of their
         // end (ptrace(2)).
-        tracer.close();
+        tracer.closeAfterKill(Vessel.EXIT_TIMEOUT);
         vessel.close();
     }
 }

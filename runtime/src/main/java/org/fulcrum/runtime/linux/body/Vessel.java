@@ -20,7 +20,7 @@ import org.fulcrum.runtime.linux.sys.HostUser;
  * the vessel ends the input of its first process, which then kills the body.
  */
 public final class Vessel implements AutoCloseable {
-    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
     private final Process process;
     private final int init;

@@ -281,6 +281,18 @@ public final class ProcFs {
                 .sum();
     }
 
+    /**
+     * Returns whether a thread has begun to exit, or has ended. The first process of a PID namespace can stay in its
+     * exit without becoming a zombie, until its other threads have been reaped.
+     */
+    public static boolean isExiting(int tid) {
+        try {
+            return (Long.parseLong(stat(tid)[6]) & PF_EXITING) != 0;
+        } catch (IOException gone) {
+            return true;
+        }
+    }
+
     /** Returns the state letter of a process, for example R for running. Empty if the process has ended. */
     public static Optional<Character> state(int pid) {
         try {

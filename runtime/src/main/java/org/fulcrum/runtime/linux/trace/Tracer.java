@@ -2,6 +2,7 @@ package org.fulcrum.runtime.linux.trace;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGUSR1;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -136,15 +137,11 @@ public final class Tracer implements AutoCloseable {
      * after all other threads have been reaped (ptrace(2)).
      */
     private void reapKilledThreads() {
-        if (hasEnded(pid)) {
+        if (ProcFs.isExiting(pid)) {
             ProcFs.threads(pid).stream()
-                    .filter(tid -> tid != pid && hasEnded(tid))
+                    .filter(tid -> tid != pid && ProcFs.isExiting(tid))
                     .forEach(Ptrace::reap);
         }
-    }
-
-    private static boolean hasEnded(int tid) {
-        return ProcFs.state(tid).map(state -> state == 'Z' || state == 'X').orElse(true);
     }
 
     private static RuntimeException rethrow(ExecutionException e) {
@@ -203,7 +200,7 @@ public final class Tracer implements AutoCloseable {
                 return tasks.take();
             }
             Runnable task = pollAtHome();
-            if (task == null && hasEnded(pid)) {
+            if (task == null && ProcFs.isExiting(pid)) {
                 closed = true;
             }
             return task;
@@ -253,6 +250,28 @@ public final class Tracer implements AutoCloseable {
         post(() -> {});
         if (watch == null) {
             thread.interrupt();
+        }
+    }
+
+    /**
+     * Ends the tracer of a process that has got SIGKILL, and waits for that. A task may still wait for the process,
+     * although nobody waits for the task.
+     */
+    public void closeAfterKill(Duration timeout) {
+        close();
+        long startNanos = System.nanoTime();
+        try {
+            while (!isCurrentThread() && !thread.join(Duration.ofMillis(KILL_CHECK_MILLIS))) {
+                reapKilledThreads();
+                if (System.nanoTime() - startNanos > timeout.toNanos()) {
+                    Exception position = new TimeoutException(thread.getName());
+                    position.setStackTrace(thread.getStackTrace());
+                    LOG.warn(LogEvent.INTERNAL_ERROR, "the tracer of killed process {} does not end", pid, position);
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

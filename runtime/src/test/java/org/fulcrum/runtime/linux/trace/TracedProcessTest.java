@@ -2,13 +2,18 @@ package org.fulcrum.runtime.linux.trace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
+import org.fulcrum.runtime.abi.SignalNumbers;
+import org.fulcrum.runtime.linux.proc.Signals;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,6 +64,32 @@ class TracedProcessTest {
             }
         } finally {
             child.destroyForcibly();
+        }
+    }
+
+    @Test
+    void killedProcessEndsIfNobodyWaitsForTheTaskThatWaitsForIt() throws IOException, InterruptedException {
+        Process parent = new ProcessBuilder("unshare", "--pid", "--kill-child", "/usr/bin/python3", "-c", PROGRAM)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try {
+            int pid = Integer.parseInt(
+                    Objects.requireNonNull(parent.inputReader().readLine()).split(" ", 2)[0]);
+            Tracer tracer = Tracer.ofBody(1, pid);
+            tracer.run(() -> new TracedProcess(tracer.ptrace(), pid, 1).seizeAll(Ptrace.OPTIONS_BODY));
+            CountDownLatch started = new CountDownLatch(1);
+            tracer.post(() -> {
+                started.countDown();
+                tracer.ptrace().await(pid);
+            });
+            started.await();
+
+            Signals.send(pid, SignalNumbers.SIGKILL);
+            tracer.closeAfterKill(Duration.ofSeconds(20));
+
+            assertTrue(parent.waitFor(Duration.ofSeconds(20)), "the parent has not got the status");
+        } finally {
+            parent.destroyForcibly();
         }
     }
 }
