@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 
 /** Slurm's processes and cgroups on this node. Needs no answer of the controller. Thread-safe. */
@@ -15,8 +16,11 @@ public interface LocalSlurm {
     /** Returns whether this machine is a Slurm node. */
     boolean isPresent();
 
-    /** Returns whether Slurm reboots this node, or switches it off, as soon as it is idle. May wait for 2 s. */
+    /** Returns whether Slurm reboots this node, or switches it off, as soon as it is idle. */
     boolean awaitsShutdown();
+
+    /** Updates {@link #awaitsShutdown} if it differs from a state that the controller has just given. May take 2 s. */
+    void catchUpWith(SlurmNode node);
 
     /** Sets whether this node must stay open in Slurm despite a drain, because a job needs an allocation here again. */
     void keepOpen(String jobId, boolean isNeeded);

@@ -41,10 +41,14 @@ public record MachineSlurm(String self, SlurmWatch watch, StatusLinks statusLink
 
     @Override
     public boolean awaitsShutdown() {
-        if (watch.node().filter(SlurmNode::awaitsShutdown).isPresent()) {
-            watch.awaitRefresh(); // somebody may have cancelled the shutdown since the last question
-        }
         return watch.node().filter(SlurmNode::awaitsShutdown).isPresent();
+    }
+
+    @Override
+    public void catchUpWith(SlurmNode node) {
+        if (node.awaitsShutdown() != awaitsShutdown()) {
+            watch.awaitRefresh();
+        }
     }
 
     @Override

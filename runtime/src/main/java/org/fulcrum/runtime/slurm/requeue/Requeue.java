@@ -177,18 +177,15 @@ final class Requeue implements JobSteps {
     private RequeueRules.Facts facts(RequeueRules.Answer answer) {
         boolean isMoving =
                 state.context().controller().status(job().id()).copy().isPresent();
-        JobProcesses.Fate fate = state.fate();
         return new RequeueRules.Facts(
                 state.context().self(),
                 answer,
-                fate,
+                state.fate(),
                 isMoving,
                 state.waited(),
                 state.sinceRelease(),
                 state.cancelledBy().isPresent(),
-                fate == JobProcesses.Fate.RUNS_HERE
-                        && !state.record().isPaused()
-                        && state.context().local().awaitsShutdown());
+                state.context().local().awaitsShutdown());
     }
 
     private void carryOut(RequeueRules.Step step, RequeueRules.Answer answer) throws IOException {

@@ -104,7 +104,9 @@ public final class Requeues implements JobTransport {
         if (of(job.id()).isPresent()) {
             throw moving(job);
         }
-        return RequeueCheck.of(context, job, maxAge);
+        RequeueCheck check = RequeueCheck.of(context, job, maxAge);
+        context.local().catchUpWith(check.node());
+        return check;
     }
 
     /** Does the checks for one destination, or for any other node. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.LocalSlurm;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
@@ -48,6 +49,9 @@ record VirtualCgroups(VirtualMachine machine, Set<String> openFor) implements Lo
     public boolean awaitsShutdown() {
         return false;
     }
+
+    @Override
+    public void catchUpWith(SlurmNode node) {}
 
     @Override
     public void keepOpen(String jobId, boolean isNeeded) {
