@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.fulcrum.lab.Lab;
 
 /** The rounds of a run with jobs or with parts. Each round orders several moves at the same time. */
 final class Rounds {
@@ -27,7 +28,7 @@ final class Rounds {
 
     /** Starts an order in a thread of its own. */
     static <T> CompletableFuture<T> start(Supplier<T> order) {
-        return CompletableFuture.supplyAsync(order, Thread::startVirtualThread);
+        return CompletableFuture.supplyAsync(order, Lab.OWN_THREAD);
     }
 
     /** Chooses one of the remaining nodes at random. */

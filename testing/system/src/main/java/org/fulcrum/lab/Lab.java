@@ -16,12 +16,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.cli.CommandTree;
 
 /** A virtual cluster on this machine. Closing a lab removes all its processes and files. Thread-safe. */
 public final class Lab implements AutoCloseable {
+    /**
+     * Runs each task on a platform thread of its own. Virtual threads that read pipes can block all carrier threads,
+     * and the common pool may have only one thread.
+     */
+    public static final Executor OWN_THREAD =
+            task -> Thread.ofPlatform().daemon().start(task);
+
     /** Timeout for commands of the lab itself. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -286,14 +294,10 @@ public final class Lab implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits for the end of a process. Reads both outputs to their ends, so that neither pipe fills up. Uses no virtual
-     * threads, because their reads of pipes can block all carrier threads, and so the timeout.
-     */
+    /** Waits for the end of a process. Reads both outputs to their ends, so that neither pipe fills up. */
     public static CommandResult awaitResult(Process process, Duration timeout) {
-        CompletableFuture<byte[]> errors = CompletableFuture.supplyAsync(
-                () -> readAll(process.getErrorStream()),
-                task -> Thread.ofPlatform().daemon().start(task));
+        CompletableFuture<byte[]> errors =
+                CompletableFuture.supplyAsync(() -> readAll(process.getErrorStream()), OWN_THREAD);
         try {
             process.getOutputStream().close();
             Thread alarm = Thread.ofPlatform().daemon().start(() -> killAfter(process, timeout));

@@ -94,8 +94,7 @@ public final class MoveStorm {
                 ? CompletableFuture.completedFuture(false)
                 : CompletableFuture.supplyAsync(
                         () -> home.cancel(Integer.toString(pid)),
-                        CompletableFuture.delayedExecutor(
-                                delayNanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread));
+                        CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, Lab.OWN_THREAD));
         JsonObject answer = home.migrate(pid, target, pause);
         cancellation.join();
         return answer;

@@ -85,8 +85,7 @@ public final class MpiJob {
         command.addAll(launcher);
         command.addAll(words);
         end = CompletableFuture.supplyAsync(
-                () -> lab.exec(firstNode.name(), timeout, command.toArray(String[]::new)),
-                task -> Thread.ofPlatform().daemon().start(task));
+                () -> lab.exec(firstNode.name(), timeout, command.toArray(String[]::new)), Lab.OWN_THREAD);
     }
 
     /** Returns the running ranks on all nodes, without the launcher. */

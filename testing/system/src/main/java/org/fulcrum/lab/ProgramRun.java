@@ -106,13 +106,8 @@ public final class ProgramRun {
         errors = readAsync(() -> text(process.getErrorStream()));
     }
 
-    /**
-     * Reads an output on a separate thread. The common thread pool may have only one thread. A run that hangs would
-     * then block the next run.
-     */
     private static CompletableFuture<String> readAsync(Supplier<String> reader) {
-        return CompletableFuture.supplyAsync(
-                reader, task -> Thread.ofPlatform().daemon().name("drain").start(task));
+        return CompletableFuture.supplyAsync(reader, Lab.OWN_THREAD);
     }
 
     /** Returns the program's process id on its node. Waits until Fulcrum manages the program. */

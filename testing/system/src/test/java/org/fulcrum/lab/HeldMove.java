@@ -25,9 +25,7 @@ public final class HeldMove {
         NodeRuntime runtime = new NodeRuntime(lab, "n1");
         heldFile = runtime.heldFile();
         runtime.setFaultPoint(point.name(), "hold");
-        result = CompletableFuture.supplyAsync(
-                () -> home.migrateWhenReady(pid, target),
-                task -> Thread.ofPlatform().daemon().start(task));
+        result = CompletableFuture.supplyAsync(() -> home.migrateWhenReady(pid, target), Lab.OWN_THREAD);
         Waits.until("the move reaches " + point, TIMEOUT, () -> Files.exists(heldFile) || result.isDone());
         assertFalse(result.isDone(), () -> "the move ended before it reached " + point + ": " + result.join());
     }

@@ -95,9 +95,8 @@ final class FaultScene {
         String node = node(victim);
         boolean homeExecutesFault = node.equals(Counter.HOME) && fault != Fault.CUT;
         home.setFaultPoint(point, homeExecutesFault ? (fault == Fault.KILLED ? "kill" : "stop") : "hold");
-        CompletableFuture<Answer> migrate = CompletableFuture.supplyAsync(
-                () -> requestMove(counter.pid()),
-                task -> Thread.ofPlatform().daemon().start(task));
+        CompletableFuture<Answer> migrate =
+                CompletableFuture.supplyAsync(() -> requestMove(counter.pid()), Lab.OWN_THREAD);
         NodeRuntime victimRuntime = node.equals(Counter.HOME) ? home : new NodeRuntime(lab, node);
         if (!homeExecutesFault) {
             awaitHeldAtPoint(migrate);

@@ -151,7 +151,7 @@ class RestartTest {
             counter.awaitAnswersPreflight("n2");
             home.setFaultPoint("DEPART_FROZEN", "stop");
             CompletableFuture<CommandResult> order =
-                    CompletableFuture.supplyAsync(() -> counter.migrate("n2"), Thread::startVirtualThread);
+                    CompletableFuture.supplyAsync(() -> counter.migrate("n2"), Lab.OWN_THREAD);
             home.awaitPaused();
             home.terminate();
             home.resume();

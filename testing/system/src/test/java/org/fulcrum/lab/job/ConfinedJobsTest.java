@@ -90,9 +90,8 @@ class ConfinedJobsTest {
                 """.replace("PAGES", pages.toString());
         try (ScriptJob job = new ScriptJob(lab, script + BWRAP + options + " bash inner.sh | sort | uniq -c")) {
             limitBandwidth(40);
-            CompletableFuture<Lab.CommandResult> move = CompletableFuture.supplyAsync(
-                    () -> job.migrate("n2"),
-                    task -> Thread.ofPlatform().daemon().start(task));
+            CompletableFuture<Lab.CommandResult> move =
+                    CompletableFuture.supplyAsync(() -> job.migrate("n2"), Lab.OWN_THREAD);
             boolean hasRounds = KernelFeatures.has(KernelFeature.WRITE_TRACKING);
             Waits.until("pages arrive before the freeze", ScriptJob.TIMEOUT, () -> !hasRounds || hasLargeAgent("n2"));
             Files.writeString(job.file("leave"), "");

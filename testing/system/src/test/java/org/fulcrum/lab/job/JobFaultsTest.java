@@ -46,8 +46,7 @@ class JobFaultsTest {
     }
 
     private CompletableFuture<Lab.CommandResult> startMove(ScriptJob job) {
-        return CompletableFuture.supplyAsync(
-                () -> job.migrate("n2"), task -> Thread.ofPlatform().daemon().start(task));
+        return CompletableFuture.supplyAsync(() -> job.migrate("n2"), Lab.OWN_THREAD);
     }
 
     private void assertEndsOnlyOn(String node, ScriptJob job) throws IOException {

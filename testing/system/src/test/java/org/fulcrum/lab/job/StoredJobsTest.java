@@ -354,8 +354,7 @@ class StoredJobsTest {
             }
             runtime.setFaultPoint(point.name(), "kill");
             CompletableFuture<Lab.CommandResult> order = CompletableFuture.supplyAsync(
-                    () -> verb.equals("resume") ? job.order(verb, failing) : job.order(verb),
-                    Thread::startVirtualThread);
+                    () -> verb.equals("resume") ? job.order(verb, failing) : job.order(verb), Lab.OWN_THREAD);
             runtime.restartAfterEnd(SharedLab.NODES);
             Lab.CommandResult unusedResult = order.join();
 
@@ -389,7 +388,7 @@ class StoredJobsTest {
             throws IOException {
         NodeRuntime runtime = new NodeRuntime(lab, node);
         runtime.setFaultPoint(point.name(), "hold");
-        CompletableFuture<Lab.CommandResult> result = CompletableFuture.supplyAsync(order, Thread::startVirtualThread);
+        CompletableFuture<Lab.CommandResult> result = CompletableFuture.supplyAsync(order, Lab.OWN_THREAD);
         Waits.until("the order reaches " + point, ScriptJob.TIMEOUT, () -> Files.exists(runtime.heldFile()));
         Waits.until(
                 "the order is cancelled",

@@ -286,8 +286,7 @@ class PartFaultsTest {
     }
 
     private CompletableFuture<Lab.CommandResult> startHibernation(PartsJob job) {
-        return CompletableFuture.supplyAsync(
-                () -> lab.fulcrum("n3", "hibernate", job.id(), "--nohup"), Thread::startVirtualThread);
+        return CompletableFuture.supplyAsync(() -> lab.fulcrum("n3", "hibernate", job.id(), "--nohup"), Lab.OWN_THREAD);
     }
 
     private void awaitStoredSecondPart(PartsJob job) {

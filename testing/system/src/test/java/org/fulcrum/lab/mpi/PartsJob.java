@@ -151,8 +151,7 @@ final class PartsJob implements AutoCloseable {
     }
 
     CompletableFuture<Lab.CommandResult> startMove(String part, String node) {
-        return CompletableFuture.supplyAsync(
-                () -> migrate(part, node), task -> Thread.ofPlatform().daemon().start(task));
+        return CompletableFuture.supplyAsync(() -> migrate(part, node), Lab.OWN_THREAD);
     }
 
     /**

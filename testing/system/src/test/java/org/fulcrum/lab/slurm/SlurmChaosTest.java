@@ -83,8 +83,7 @@ class SlurmChaosTest extends SlurmSite {
                     default -> drain(node, "--hibernate");
                 };
                 CompletableFuture<Lab.CommandResult> step = CompletableFuture.supplyAsync(
-                        () -> lab.exec("n4", TIMEOUT, "sh", "-c", script),
-                        task -> Thread.ofPlatform().daemon().start(task));
+                        () -> lab.exec("n4", TIMEOUT, "sh", "-c", script), Lab.OWN_THREAD);
                 Waits.until(
                         script + " ends",
                         TIMEOUT,

@@ -101,8 +101,7 @@ abstract class SlurmSite {
     }
 
     final CompletableFuture<Lab.CommandResult> startMove(BatchJob job) {
-        return CompletableFuture.supplyAsync(
-                () -> job.migrate("n2"), task -> Thread.ofPlatform().daemon().start(task));
+        return CompletableFuture.supplyAsync(() -> job.migrate("n2"), Lab.OWN_THREAD);
     }
 
     final CompletableFuture<Lab.CommandResult> holdAt(String point, BatchJob job) {
