@@ -171,11 +171,11 @@ static bool covers(pid_t tid, int fd, int64_t from, unsigned use)
 	return true;
 }
 
-static void send_target(int kind, const struct target *target)
+static void send_target(int kind, const struct target *target, unsigned use)
 {
 	struct answer unused;
 
-	first_guard_ask(&(struct request){.kind = kind, .data_bytes = sizeof(*target)}, target, &unused);
+	first_guard_ask(&(struct request){.kind = kind, .change.flags = use, .data_bytes = sizeof(*target)}, target, &unused);
 }
 
 static bool must_repeat(void)
@@ -183,7 +183,7 @@ static bool must_repeat(void)
 	bool was_taken = new_name_was_taken();
 
 	if (was_taken)
-		send_target(REQUEST_NAME_TAKEN, &expected_name);
+		send_target(REQUEST_NAME_TAKEN, &expected_name, 0);
 	return was_taken;
 }
 
@@ -197,7 +197,7 @@ static void add_to_report(struct file *file, const char *path)
 		file->other_writes = 0;
 		target_of_node(&target, path);
 		if (target.state == TARGET_PRESENT && target.status.st_ino == file->inode)
-			send_target(REQUEST_OTHER_WRITER, &target);
+			send_target(REQUEST_OTHER_WRITER, &target, (file->facts & FILE_WRITTEN) != 0 ? USE_WRITE : 0);
 	}
 }
 

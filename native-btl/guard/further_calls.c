@@ -88,7 +88,7 @@ static struct answer serve_target(const struct hello *hello, const struct reques
 		new_name_give_up(own);
 	file = own->state == TARGET_PRESENT ? known_file_at(own->status.st_dev, own->status.st_ino) : NULL;
 	if (file != NULL && request->kind == REQUEST_OTHER_WRITER)
-		writers_note_other_writer(file, own, hello->position);
+		writers_note_other_writer(file, own, hello->position, request->change.flags);
 	if (file != NULL)
 		answer.covered_from = changes_covered_from(file);
 	undo_log_sync();

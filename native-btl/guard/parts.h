@@ -47,7 +47,7 @@ struct request {
 		REQUEST_REPORT,	      /* the data is the sorted inode numbers of the files that the part can still write */
 		REQUEST_WITHDRAWAL    /* the data is the cause */
 	} kind;
-	struct change change;
+	struct change change;	  /* for another writer, its flags have USE_WRITE if the part has written the target, too */
 	bool is_paused, is_local; /* the job is frozen; the targets are on a disk of the sender's node */
 	uint64_t number;	  /* counts the changes; in a report, the calls of all earlier changes have returned */
 	uint64_t data_bytes;

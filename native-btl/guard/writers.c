@@ -169,9 +169,10 @@ void writers_note_created(struct file *file, const struct target *target, unsign
 	}
 }
 
-void writers_note_other_writer(struct file *file, const struct target *target, int position)
+void writers_note_other_writer(struct file *file, const struct target *target, int position, unsigned use)
 {
 	if (file->watch != NULL && part_set_is_only(file->watch->writers, position)) {
+		file->facts |= (use & USE_WRITE) != 0 ? FILE_WRITTEN : 0;
 		observe(file, target);
 		log_other_writer(file);
 	}

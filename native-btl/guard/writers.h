@@ -23,8 +23,11 @@ void writers_note(struct file *file, const struct target *target, unsigned use);
 /* Like writers_note, for a new file that some parts may have open. */
 void writers_note_created(struct file *file, const struct target *target, unsigned use, struct part_set creators);
 
-/* Notes that a further part has seen a change that is not its own. It may be that of another part. */
-void writers_note_other_writer(struct file *file, const struct target *target, int position);
+/*
+ * Notes that a further part has seen a change that is not its own. It may be that of another part. `use` has USE_WRITE if
+ * the part has written the file, too, which this guard cannot see.
+ */
+void writers_note_other_writer(struct file *file, const struct target *target, int position, unsigned use);
 
 /* Returns the file of a descriptor if a call with USE_WRITE or USE_STREAM would tell writers_note nothing new; or NULL. */
 struct file *writers_find_known(pid_t tid, int fd, unsigned use);

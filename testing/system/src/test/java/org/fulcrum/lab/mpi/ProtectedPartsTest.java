@@ -288,11 +288,15 @@ class ProtectedPartsTest {
                     .lines()
                     .toList()
                     .getLast());
+            String file = job.file("open").toString();
             Waits.until("the guards have noticed the other writer", PartsJob.TIMEOUT, () -> {
-                lab.exec("n3", "sh", "-c", "echo other >>$0", job.file("open").toString())
-                        .requireSuccess();
-                return countOf(job.file("open").toString(), log) > 8;
+                lab.exec("n3", "sh", "-c", "echo other >>$0", file).requireSuccess();
+                return countOf(file, log) > 8;
             });
+            // A change after the last record would count as the job's, and hide that its real write is unknown.
+            int records = countOf(file, log);
+            lab.exec("n3", "sh", "-c", "echo other >>$0", file).requireSuccess();
+            Waits.until("the log has the last write", PartsJob.TIMEOUT, () -> countOf(file, log) > records);
             cutPower("n2");
             awaitEvent(job, "open was also changed by another program");
             job.awaitState("stored");
