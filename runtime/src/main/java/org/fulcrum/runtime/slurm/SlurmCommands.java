@@ -28,9 +28,11 @@ final class SlurmCommands implements SlurmLink {
         String separator = newSeparator();
         String[] words = Stream.concat(Stream.of("squeue", "--all", "--noheader"), Stream.of(options))
                 .toArray(String[]::new);
+        // Without the second variable, release 22.05 merges a requeued task into the line of its array.
+        Map<String, String> variables =
+                Map.of("SQUEUE_FORMAT2", SlurmJob.format(release, separator), "SQUEUE_ARRAY_UNIQUE", "1");
         try {
-            return SlurmJob.parse(
-                    run(Map.of("SQUEUE_FORMAT2", SlurmJob.format(release, separator)), words), release, separator);
+            return SlurmJob.parse(run(variables, words), release, separator);
         } catch (SlurmException failed) {
             if (failed.mentions("Invalid job id")) {
                 return List.of();

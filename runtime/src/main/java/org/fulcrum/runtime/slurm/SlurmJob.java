@@ -85,11 +85,18 @@ public record SlurmJob(
      * The times of the job. Each is 0 if the job has none.
      *
      * @param minMinutes the value of {@code --time-min}
+     * @param eligibleSeconds the earliest start, since 1970
      * @param startSeconds the real or the expected start, since 1970
      * @param endSeconds the end of the job's time, since 1970
      * @param preemptSeconds the start of the grace time of a preemption, since 1970
      */
-    public record Times(long limitMinutes, long minMinutes, long startSeconds, long endSeconds, long preemptSeconds) {}
+    public record Times(
+            long limitMinutes,
+            long minMinutes,
+            long eligibleSeconds,
+            long startSeconds,
+            long endSeconds,
+            long preemptSeconds) {}
 
     private static final List<String> FIELDS = List.of(
             "JobID",
@@ -115,6 +122,7 @@ public record SlurmJob(
             "tres-alloc",
             "TimeLimit",
             "MinTime",
+            "EligibleTime",
             "StartTime",
             "EndTime",
             "Partition",
@@ -217,6 +225,7 @@ public record SlurmJob(
                 new Times(
                         minutes.applyAsLong("TimeLimit"),
                         minutes.applyAsLong("MinTime"),
+                        number.applyAsLong("EligibleTime"),
                         number.applyAsLong("StartTime"),
                         minutes.applyAsLong("TimeLimit") == 0 ? 0 : number.applyAsLong("EndTime"),
                         number.applyAsLong("PreemptTime")),

@@ -129,8 +129,8 @@ final class Turn {
      * Returns whether a task of the job's array could take its turn. A task that is stored has had a turn of its own.
      */
     static boolean mustWait(SlurmJob sibling, long nowSeconds) {
-        boolean startsLater =
-                sibling.reason().equals("BeginTime") && sibling.times().startSeconds() > nowSeconds + DELAY_SECONDS + 1;
+        boolean startsLater = sibling.reason().equals("BeginTime")
+                && sibling.times().eligibleSeconds() > nowSeconds + DELAY_SECONDS + 1;
         return sibling.isThrottled()
                 && !startsLater
                 && Ticket.of(sibling).filter(Ticket::isOpen).isEmpty();
@@ -152,7 +152,7 @@ final class Turn {
 
     /** Returns whether a task still has the long delay of a handover. */
     static boolean isDelayed(SlurmJob sibling, Set<String> delayedIds, long nowSeconds) {
-        long leftSeconds = sibling.times().startSeconds() - nowSeconds;
+        long leftSeconds = sibling.times().eligibleSeconds() - nowSeconds;
         return leftSeconds > DELAY_SECONDS
                 && (delayedIds.contains(sibling.id())
                         || sibling.isThrottled()

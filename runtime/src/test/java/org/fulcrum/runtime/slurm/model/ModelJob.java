@@ -68,7 +68,7 @@ final class ModelJob {
                 String.join(",", nodes),
                 new SlurmJob.Demands(
                         "all", nodeCount, nodeCount, 0, false, false, false, "", "", String.join(",", excluded)),
-                new SlurmJob.Times(limitMinutes, 0, startSeconds, endSeconds, preemptSeconds),
+                new SlurmJob.Times(limitMinutes, 0, beginSeconds, startSeconds, endSeconds, preemptSeconds),
                 reservation,
                 comment);
     }

@@ -96,7 +96,14 @@ class HandoverRulesTest {
                 waits,
                 Turn.mustWait(
                         SlurmJob.of(Map.of(
-                                "ArrayTaskID", tasks, "Reason", reason, "StartTime", "5000", "admin_comment", comment)),
+                                "ArrayTaskID",
+                                tasks,
+                                "Reason",
+                                reason,
+                                "EligibleTime",
+                                "5000",
+                                "admin_comment",
+                                comment)),
                         1000));
     }
 
@@ -229,7 +236,9 @@ class HandoverRulesTest {
                 "7",
                 "ArrayTaskID",
                 tasks,
-                "StartTime",
+                "StartTime", // the estimate of the backfill scheduler, which a delay does not change
+                "36000",
+                "EligibleTime",
                 Long.toString(1_000 + leftSeconds)));
 
         assertEquals(isShortened, Turn.isDelayed(sibling, Set.of(delayedId), 1_000));

@@ -157,6 +157,28 @@ class FullSlurmTest extends SlurmSite {
     }
 
     @Test
+    void anotherNodeQueuesAStoredTaskAndEndsTheDelayOfItsArray() throws IOException {
+        NodeRuntime runtime = new NodeRuntime(lab, "n1");
+        try (BatchJob job = new BatchJob(lab, "--array 1-3%1", SCRIPT)) {
+            String secondTask = run("squeue -h -t R -o %F") + "_2";
+            runtime.setFaultPoint("SLURM_REQUEUED", "kill");
+            run("scontrol update NodeName=n[2-3] State=DRAIN Reason=test; fulcrum drain n1 --jobs --hibernate");
+            runtime.awaitEnd();
+            try {
+                awaitText("state=queued", "squeue -h -j " + job.id() + " -O admin_comment:200");
+                awaitOutput(
+                        "soon",
+                        "n3",
+                        "[ $(SLURM_TIME_FORMAT=%s squeue -h -r -j " + secondTask
+                                + " -O EligibleTime) -lt $(date -d 1min +%s) ] && echo soon");
+            } finally {
+                runtime.start("n2", "n3");
+                run("scancel --name trial; scontrol update NodeName=n[2-3] State=RESUME");
+            }
+        }
+    }
+
+    @Test
     void jobKeepsItsLicence() throws IOException {
         try (Closeable _ = configure("Licenses=solver:1");
                 BatchJob job = new BatchJob(lab, "-L solver", SCRIPT)) {
