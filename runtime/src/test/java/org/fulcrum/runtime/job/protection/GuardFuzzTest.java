@@ -113,7 +113,7 @@ class GuardFuzzTest {
         }
     }
 
-    /** Changes one field. Absolute paths stay below the working directory. */
+    /** Changes one field. Absolute paths stay below the working directory, also if a record had none of its own. */
     private static UndoRecord damage(UndoRecord record, Path work, Random random) {
         List<String> paths =
                 List.of("a", "\0", work + "/a/", work + "//", work + "/a/.", work + "/" + "x".repeat(3000));
@@ -123,8 +123,9 @@ class GuardFuzzTest {
         byte[] noise = new byte[random.nextInt(70)];
         random.nextBytes(noise);
         byte[] data = random.nextBoolean() ? path.getBytes(StandardCharsets.ISO_8859_1) : noise;
+        String ownPath = record.kind() == UndoRecord.Kind.SETTLED ? work + "/a" : record.path();
         return switch (random.nextInt(4)) {
-            case 0 -> with(record, kinds[random.nextInt(kinds.length)], record.path(), record.number(), record.data());
+            case 0 -> with(record, kinds[random.nextInt(kinds.length)], ownPath, record.number(), record.data());
             case 1 -> with(record, record.kind(), path, record.number(), record.data());
             case 2 -> with(record, record.kind(), record.path(), number, record.data());
             default -> with(record, record.kind(), record.path(), record.number(), data);
