@@ -162,13 +162,10 @@ class MultiNodeScenariosTest {
     void scriptStartsAgainAfterAPreemptionDuringItsFirstResume() {
         try (VirtualCluster cluster = new VirtualCluster(1, 4, true)) {
             UserJob job = cluster.submit(2, true, 0);
-            cluster.atFaultPoint = (machine, point) -> {
-                if (machine.name.equals("n1") && point == JobFaultPoint.JOB_TAKEN) {
-                    cluster.atFaultPoint = (_, _) -> {};
-                    cluster.slurm.model.preempt(job.slurmId, 0);
-                    machine.storeSilentUntil = cluster.time.millis() + 6_000;
-                }
-            };
+            cluster.onceAt(JobFaultPoint.JOB_TAKEN, "n1", machine -> {
+                cluster.slurm.model.preempt(job.slurmId, 0);
+                machine.storeSilentUntil = cluster.time.millis() + 6_000;
+            });
 
             assertStartsAgain(cluster, job);
         }
@@ -179,13 +176,10 @@ class MultiNodeScenariosTest {
     void scriptStartsAgainIfItsLoneFirstPartArrivesWithoutADaemon() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = cluster.submit(2, true, 0);
-            cluster.atFaultPoint = (machine, point) -> {
-                if (machine.name.equals("n1") && point == JobFaultPoint.JOB_STORED) {
-                    cluster.atFaultPoint = (_, _) -> {};
-                    cluster.machine("n2").killDaemon(90_000);
-                    machine.powerOff(300_000);
-                }
-            };
+            cluster.onceAt(JobFaultPoint.JOB_STORED, "n1", machine -> {
+                cluster.machine("n2").killDaemon(90_000);
+                machine.powerOff(300_000);
+            });
 
             assertStartsAgain(cluster, job);
         }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveResult;
@@ -241,8 +242,17 @@ final class VirtualCluster implements AutoCloseable {
 
     /** Runs a fault on the first machine that reaches a fault point. */
     void onceAt(Enum<?> wanted, Consumer<VirtualMachine> fault) {
+        onceAt(wanted, _ -> true, fault);
+    }
+
+    /** Runs a fault when a certain machine first reaches a fault point. */
+    void onceAt(Enum<?> wanted, String name, Consumer<VirtualMachine> fault) {
+        onceAt(wanted, machine -> machine.name.equals(name), fault);
+    }
+
+    private void onceAt(Enum<?> wanted, Predicate<VirtualMachine> isMeant, Consumer<VirtualMachine> fault) {
         atFaultPoint = (machine, point) -> {
-            if (point == wanted) {
+            if (point == wanted && isMeant.test(machine)) {
                 atFaultPoint = (_, _) -> {};
                 fault.accept(machine);
             }
