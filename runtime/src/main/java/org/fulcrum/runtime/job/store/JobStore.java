@@ -130,13 +130,20 @@ public final class JobStore {
     public Optional<String> problem() {
         try {
             SealKeys unusedKeys = keys();
-            return withTimeout(_ -> isOpenToAll()
-                    ? Optional.empty()
-                    : Optional.of(directory + " must be a directory with the mode 1777; run `install -d -m 1777 "
-                            + directory + "`"));
+            return withTimeout(_ -> isOpenToAll() ? Optional.empty() : Optional.of(wrongMode()));
         } catch (IOException e) {
             return Optional.of(Failures.describe(e));
         }
+    }
+
+    /** An empty mount point has the wrong mode too, and must keep it. Otherwise, it would accept images. */
+    private String wrongMode() throws IOException {
+        if (marker.isRemembered() && !marker.exists(RUNTIME)) {
+            return "cannot read " + directory + ": " + marker.absence();
+        }
+        return directory
+                + " must be a directory with the mode 1777; if its storage is mounted, run `install -d -m 1777 "
+                + directory + "`";
     }
 
     private boolean isOpenToAll() {

@@ -50,6 +50,18 @@ class JobStoreTest {
     }
 
     @Test
+    void onlyAMountedDirectoryGetsTheAdviceToChangeItsMode() throws IOException {
+        Files.createFile(directory.resolve(StoreMarker.NAME));
+        assertEquals(List.of(), store().list(""));
+        assertTrue(store().problem().orElseThrow().contains("install -d"));
+
+        Files.delete(directory.resolve(StoreMarker.NAME));
+
+        String problem = store().problem().orElseThrow();
+        assertTrue(problem.contains("not mounted") && !problem.contains("install -d"), problem);
+    }
+
+    @Test
     void junkOfUsersIsNoErrorOfTheStorage() throws IOException {
         Files.createFile(directory.resolve(StoreMarker.NAME));
         Files.createFile(directory.resolve("j-a-00000001"));
