@@ -58,7 +58,7 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
             "PropagateResourceLimits",
             "PropagateResourceLimitsExcept",
             "KillOnBadExit");
-    private static final int RELEASE_WITHOUT_CGROUPS = 2311;
+    private static final int RELEASE_WITHOUT_CGROUPS = 2405;
 
     /** Throws what this node lacks. */
     public static InnerSlurm of(SlurmSettings site) throws IOException {
@@ -140,10 +140,15 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
                         + job.parts().stream()
                                 .map(part -> SlurmController.slurmName(part.name()))
                                 .collect(Collectors.joining(" ")),
-                "FULCRUM_SLURM_GROUPS=" + (release >= RELEASE_WITHOUT_CGROUPS ? "CgroupPlugin=disabled" : "#"),
+                "FULCRUM_SLURM_GROUPS=CgroupPlugin=" + cgroupPlugin(release),
                 "FULCRUM_SLURM_SHARES="
                         + job.parts().stream().map(part -> share(part, demands)).collect(Collectors.joining(" ")),
                 "FULCRUM_SLURM_SETTINGS=" + settings(job, demands.partition()));
+    }
+
+    /** The inner daemons use no cgroups, but older ones must load a plugin. Only that for v1 loads without root. */
+    static String cgroupPlugin(int release) {
+        return release >= RELEASE_WITHOUT_CGROUPS ? "disabled" : "cgroup/v1";
     }
 
     /** The job has asked for its memory either per node or per CPU. */

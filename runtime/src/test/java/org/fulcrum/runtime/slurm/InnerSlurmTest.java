@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.job.Part;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how an allocation becomes the parts of a job. */
 class InnerSlurmTest {
@@ -25,6 +27,12 @@ class InnerSlurmTest {
                 List.of(1, 1, 7), parts.stream().map(Part::allocatedProcessors).toList());
         SlurmJob job = SlurmJob.of(Map.of("NumNodes", "3", "NumCPUs", "9"));
         assertEquals(7, job.withRoomFor(parts).demands().perNode().processors());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2205, cgroup/v1", "2311, cgroup/v1", "2405, disabled"})
+    void innerDaemonsGetACgroupPluginThatTheirReleaseHas(int release, String plugin) {
+        assertEquals(plugin, InnerSlurm.cgroupPlugin(release));
     }
 
     @Test
