@@ -10,7 +10,9 @@ public enum NetworkChoice {
     WANTED,
     UNWANTED,
 
-    /** The job's protection needs a job network, but that network would hide the node's RDMA adapters. */
+    /**
+     * The job's partition or protection asks for a job network, but that network would hide the node's RDMA adapters.
+     */
     LEFT_TO_USER;
 
     private static final String VARIABLE = "FULCRUM_NETWORK";
@@ -29,11 +31,10 @@ public enum NetworkChoice {
         if (variables.apply(VARIABLE).equals("off")) {
             return UNWANTED;
         }
-        if (variables.apply(VARIABLE).equals("on")
-                || movablePartitions.contains(variables.apply("SLURM_JOB_PARTITION"))) {
+        if (variables.apply(VARIABLE).equals("on")) {
             return WANTED;
         }
-        if (!protectsSteps.getAsBoolean()) {
+        if (!movablePartitions.contains(variables.apply("SLURM_JOB_PARTITION")) && !protectsSteps.getAsBoolean()) {
             return UNWANTED;
         }
         return hasRdma ? LEFT_TO_USER : WANTED;
@@ -43,8 +44,8 @@ public enum NetworkChoice {
     public Optional<String> warning(UnaryOperator<String> variables) {
         if (this == LEFT_TO_USER) {
             return Optional.of(
-                    "protecting this job needs a job network, which hides the node's RDMA adapters; submit"
-                            + " it with FULCRUM_NETWORK=on to protect it and use TCP, or with FULCRUM_NETWORK=off to keep RDMA");
+                    "steps and multi-node jobs can migrate or be protected only in a job network, which hides the node's RDMA adapters; submit"
+                            + " it with FULCRUM_NETWORK=on to get that network and use TCP, or with FULCRUM_NETWORK=off to keep RDMA");
         }
         return Optional.of(VARIABLE + " is ignored, because it must be on or off")
                 .filter(_ -> !variables.apply(VARIABLE).matches("|on|off"));

@@ -129,9 +129,11 @@ class ProtectionRulesTest {
         "yes, all, true, true, LEFT_TO_USER",
         "on, all, true, true, WANTED",
         "off, movable, true, false, UNWANTED",
-        "'', movable, true, true, WANTED"
+        "'', movable, false, false, WANTED",
+        "'', movable, false, true, LEFT_TO_USER",
+        "on, movable, false, true, WANTED"
     })
-    void protectionAsksForANetworkUnlessTheJobWouldLoseRdma(
+    void protectionOrPartitionAsksForANetworkUnlessTheJobWouldLoseRdma(
             String variable, String partition, boolean protectsSteps, boolean hasRdma, NetworkChoice expected) {
         Map<String, String> variables = Map.of("FULCRUM_NETWORK", variable, "SLURM_JOB_PARTITION", partition);
         assertEquals(
