@@ -39,18 +39,22 @@ final class AwaitedJobs {
     /**
      * Returns the job of a proxy that starts after a requeue.
      *
+     * @param mayBeProtected whether the job has asked for checkpoints, which may precede its ticket
      * @throws OperatorException {@code not-now} while the last copy of a protected job may still run, or while the
-     *     checkpoint directory cannot be read
+     *     checkpoint directory with the job's image cannot be read
      */
-    Optional<Awaited> afterRequeue(String slurmId, int uid) throws IOException, OperatorException {
+    Optional<Awaited> afterRequeue(String slurmId, int uid, boolean mayBeProtected)
+            throws IOException, OperatorException {
         Optional<SlurmJob> job = context.slurm().job(slurmId);
         Optional<Ticket> ticket = job.flatMap(Ticket::of);
         if (ticket.isEmpty() && job.filter(found -> found.restarts() == 0).isPresent()) {
             return Optional.empty(); // sbatch has passed on the variables of a requeued job
         }
+        boolean expectsImage = mayBeProtected
+                || ticket.filter(found -> found.isOpen() || found.isProtected()).isPresent();
         if (job.filter(found -> found.demands().nodeCount() > 1).isPresent()
                 && ticket.map(Ticket::isOfRestart).orElse(true)
-                && discardLoneFirstPart(slurmId, uid, ticket)) {
+                && discardLoneFirstPart(slurmId, uid, ticket, expectsImage)) {
             return Optional.empty();
         }
         if (ticket.filter(Ticket::isOpen).isPresent()) {
@@ -64,10 +68,10 @@ final class AwaitedJobs {
         }
         // A controller that has crashed may have lost the ticket.
         List<StoreEntry> entries = protectedId.isPresent()
-                ? list(protectedId.get(), uid).stream()
+                ? list(protectedId.get(), uid, true).stream()
                         .filter(entry -> entry.user().uid() == uid)
                         .toList()
-                : entriesOf(slurmId, uid);
+                : entriesOf(slurmId, uid, expectsImage);
         Optional<StoreEntry> stored = entries.stream().filter(StoreEntry::isJob).findFirst();
         if (stored.isPresent()) {
             return Optional.of(new Awaited(stored.get().jobId(), protectedId.isPresent()));
@@ -92,9 +96,9 @@ final class AwaitedJobs {
      * Ends a protected job that has only an image of its first part, because it was requeued while it got its guards.
      * The further parts ran meanwhile, and have ended with their allocation. Returns false for any other job.
      */
-    private boolean discardLoneFirstPart(String slurmId, int uid, Optional<Ticket> ticket)
+    private boolean discardLoneFirstPart(String slurmId, int uid, Optional<Ticket> ticket, boolean expectsImage)
             throws IOException, OperatorException {
-        Optional<StoredJob> label = entriesOf(slurmId, uid).stream()
+        Optional<StoredJob> label = entriesOf(slurmId, uid, expectsImage).stream()
                 .filter(StoreEntry::isJob)
                 .findFirst()
                 .flatMap(StoreEntry::label);
@@ -123,14 +127,18 @@ final class AwaitedJobs {
 
     /** Returns the job of a proxy whose script was killed, if that was the first step of its protection. */
     Optional<Awaited> afterKill(String slurmId, int uid) throws OperatorException {
-        return entriesOf(slurmId, uid).stream()
+        return entriesOf(slurmId, uid, true).stream()
                 .filter(StoreEntry::isJob)
                 .findFirst()
                 .map(entry -> new Awaited(entry.jobId(), false));
     }
 
-    /** After any other error than {@code not-now}, a proxy decides by the ticket alone, or gives up after 30 min. */
-    private List<StoreEntry> list(String jobId, int uid) throws OperatorException {
+    /**
+     * Without {@code expectsImage}, a directory that cannot be read counts as empty, so that the job starts as it would
+     * without Fulcrum. After any other error than {@code not-now}, a proxy decides by the ticket alone, or gives up
+     * after 30 min.
+     */
+    private List<StoreEntry> list(String jobId, int uid, boolean expectsImage) throws OperatorException {
         try {
             List<StoreEntry> entries = context.images().entries(jobId);
             for (StoreEntry entry : entries) {
@@ -143,6 +151,13 @@ final class AwaitedJobs {
             isStoreFailing.set(false);
             return entries;
         } catch (OperatorException e) {
+            if (!expectsImage) {
+                LOG.warn(
+                        LogEvent.SLURM_FAILED,
+                        "a requeued job without a handover starts again, without a search for its image: {}",
+                        e.getMessage());
+                return List.of();
+            }
             if (!isStoreFailing.getAndSet(true)) {
                 LOG.warn(
                         LogEvent.SLURM_FAILED,
@@ -154,8 +169,8 @@ final class AwaitedJobs {
     }
 
     /** The youngest job is first. */
-    private List<StoreEntry> entriesOf(String slurmId, int uid) throws OperatorException {
-        return list("", uid).stream()
+    private List<StoreEntry> entriesOf(String slurmId, int uid, boolean expectsImage) throws OperatorException {
+        return list("", uid, expectsImage).stream()
                 .filter(entry -> entry.label()
                         .map(StoredJob::job)
                         .filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() == 0)

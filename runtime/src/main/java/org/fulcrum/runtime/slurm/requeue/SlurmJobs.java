@@ -181,8 +181,11 @@ public final class SlurmJobs {
     public Start answerProxy(int pid, int uid, Supplier<Job> planned) throws OperatorException {
         SlurmAllocation proxy = proxyOf(pid);
         try {
-            Optional<AwaitedJobs.Awaited> job =
-                    proxy.followsRequeue() ? awaited.afterRequeue(proxy.slurmId(), uid) : Optional.empty();
+            boolean mayBeProtected =
+                    !(proxy.variable(SlurmProtection.VARIABLE) + proxy.variable(Adoptions.VARIABLE)).isEmpty();
+            Optional<AwaitedJobs.Awaited> job = proxy.followsRequeue()
+                    ? awaited.afterRequeue(proxy.slurmId(), uid, mayBeProtected)
+                    : Optional.empty();
             if (job.isEmpty() && !proxy.variable(Adoptions.VARIABLE).isEmpty()) {
                 return adopt(proxy, uid);
             }

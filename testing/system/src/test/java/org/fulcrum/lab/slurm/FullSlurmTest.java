@@ -386,19 +386,35 @@ class FullSlurmTest extends SlurmSite {
     }
 
     @Test
-    void requeuedScriptWaitsWhileTheCheckpointDirectoryFails() throws IOException {
-        String count = "cat " + lab.stateDirectory() + "/n*/*.log | grep 'waits for the checkpoint directory' | wc -l";
-        int before = Integer.parseInt(run(count));
+    void storedJobResumesAlthoughItsTicketIsLost() throws IOException {
         try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
-            run("fulcrum hibernate " + job.name() + "; scontrol update AdminComment=lost JobId=" + job.id());
+            run("fulcrum hibernate " + job.name() + "; scontrol update AdminComment= JobId=" + job.id());
+            run("scontrol release " + job.id());
+            assertEndsOn(awaitNode(job), job);
+        }
+    }
+
+    private static String awaitNode(BatchJob job) {
+        job.awaitFields("RUNNING", "State");
+        return job.field("NodeList");
+    }
+
+    @Test
+    void onlyAStoredJobWaitsWhileTheCheckpointDirectoryFails() throws IOException {
+        try (BatchJob stored = new BatchJob(lab, "", SCRIPT)) {
+            run("fulcrum hibernate " + stored.name());
             String lost = run("ls -d " + lab.stateDirectory() + "/checkpoints/*");
-            run("mv " + lost + " " + lost + "-away; scontrol release " + job.id());
-            try {
-                awaitOutput(Integer.toString(before + 1), "n3", count);
+            try (BatchJob plain = new BatchJob(lab, "", BatchJob.PAUSE)) {
+                run("mv " + lost + " " + lost + "-away; scontrol release " + stored.id());
+                stored.awaitFields("RUNNING", "State");
+                run("scontrol requeue " + plain.id());
+                plain.awaitFields("PENDING", "State");
+                run("sleep 1; scontrol update StartTime=now JobId=" + plain.id());
+                awaitOutput("2", "n3", "wc -l <" + plain.file("starts"));
             } finally {
-                run("mv " + lost + "-away " + lost + "; scontrol update AdminComment= JobId=" + job.id());
+                run("mv " + lost + "-away " + lost);
             }
-            assertEndsOn(job.field("NodeList"), job);
+            assertEndsOn(awaitNode(stored), stored);
         }
     }
 }
