@@ -91,7 +91,9 @@ final class DrainRequests {
         jobs.allocationsBesides(lasting).forEach(lasting::add);
         return new JobDrainPlan(
                 ports.self(),
-                drain.plan(order, JobTargets.RebootTurn.of(ports.self(), rebootOrder)),
+                drain.plan(
+                        rebootOrder.isEmpty() ? order : order.keeping(jobs.downtime()),
+                        JobTargets.RebootTurn.of(ports.self(), rebootOrder)),
                 lines(lasting),
                 lasting,
                 jobs.endSecondsBySubject(),

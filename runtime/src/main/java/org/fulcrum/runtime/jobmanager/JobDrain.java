@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.jobmanager;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -175,7 +176,8 @@ final class JobDrain {
     private static JobMoves.Options options(JobDrainOrder order, Job job, double partOfTime) {
         return new JobMoves.Options(
                         order.frees(job.id()), false, MoveTiming.before(order.deadline(), partOfTime), MoveCause.DRAIN)
-                .withResets(order.resetsConnections());
+                .withResets(order.resetsConnections())
+                .withDowntime(order.downtime());
     }
 
     /** A stream that still needs this node is a need and no warning, and {@code --nohup} frees streams on purpose. */
@@ -197,13 +199,16 @@ final class JobDrain {
      * Returns a job that could not leave even if another node had room. Examines its last result first, so that a
      * repeated search leaves the other jobs alone.
      */
-    Optional<NodeNeed> firstStayingJob(boolean hibernates) {
+    Optional<NodeNeed> firstStayingJob(boolean hibernates, Duration downtime) {
+        JobMoves.Options options =
+                new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.ORDER).withDowntime(downtime);
         String last = lastStayingJob;
         Optional<NodeNeed> staying = ports.jobs().running().stream()
                 .sorted(Comparator.comparing(job -> !job.id().equals(last)))
-                .flatMap(job -> lastingBlocker(job, Optional.empty())
+                .flatMap(job -> lastingBlocker(job, Optional.empty(), options)
                         .filter(_ -> !hibernates
-                                || lastingBlocker(job, Optional.of(Job.STORAGE)).isPresent())
+                                || lastingBlocker(job, Optional.of(Job.STORAGE), options)
+                                        .isPresent())
                         .filter(_ -> ports.jobs().running().contains(job))
                         .map(reason -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), reason.text()).shownAs(job.shownId()))
                         .stream())
@@ -212,13 +217,8 @@ final class JobDrain {
         return staying;
     }
 
-    private Optional<Reason> lastingBlocker(Job job, Optional<String> target) {
-        return mover
-                .transports()
-                .apply(job)
-                .explain(job, target, new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.ORDER))
-                .reasons()
-                .stream()
+    private Optional<Reason> lastingBlocker(Job job, Optional<String> target, JobMoves.Options options) {
+        return mover.transports().apply(job).explain(job, target, options).reasons().stream()
                 .filter(reason -> reason.severity() == Reason.Severity.BLOCKER && !JobMover.isPassing(reason))
                 .findFirst();
     }

@@ -134,19 +134,19 @@ record JobRequests(
     }
 
     /**
-     * The machine may go off as soon as nothing needs it. The other nodes must have its report by then, or they take
-     * that for a failure.
+     * A drained machine may go off as soon as nothing needs it. The other nodes must have its report by then, or they
+     * take that for a failure.
      */
     private JobDrainState drainState() {
         JobDrainState state = drain.state();
-        if (state.needs().isEmpty()) {
+        if (state.ordered() && state.needs().isEmpty()) {
             parts.membership().reportNow();
         }
         return state;
     }
 
     private JobsForReboot forReboot() {
-        return new JobsForReboot(self, drain, stored, userNames);
+        return new JobsForReboot(self, drain, stored, userNames, parts.reboots().maxDowntime());
     }
 
     private HomeJobs.Traits traits() {

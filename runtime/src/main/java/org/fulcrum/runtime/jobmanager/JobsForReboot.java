@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers the questions of a rolling reboot about the jobs of this node. Thread-safe. */
-record JobsForReboot(String self, DrainRequests drain, StoredJobs stored, IntFunction<String> userNames)
+record JobsForReboot(
+        String self, DrainRequests drain, StoredJobs stored, IntFunction<String> userNames, Duration downtime)
         implements RebootJobs {
     private static final Logger LOG = LoggerFactory.getLogger(JobsForReboot.class);
     private static final Duration ALLOCATIONS_AGE = Duration.ofSeconds(30);
@@ -52,7 +53,7 @@ record JobsForReboot(String self, DrainRequests drain, StoredJobs stored, IntFun
         found.removeIf(need -> need.underWay() || need.subject().isEmpty());
         found.addAll(without(found, allocationsWithoutScript()));
         return found.isEmpty()
-                ? check.drain().firstStayingJob(hibernates).stream().toList()
+                ? check.drain().firstStayingJob(hibernates, downtime).stream().toList()
                 : found;
     }
 

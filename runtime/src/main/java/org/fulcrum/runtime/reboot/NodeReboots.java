@@ -119,6 +119,11 @@ public final class NodeReboots implements AutoCloseable {
         return config.current().reboot().timeout();
     }
 
+    /** Returns the max time for which a reboot takes a node out of service. */
+    public Duration maxDowntime() {
+        return RebootRequests.downtimeFor(timeout());
+    }
+
     /** Returns whether a node will be emptied later in the present reboot. Does not block. */
     public boolean awaitsReboot(String node) {
         return store.isDue(node);

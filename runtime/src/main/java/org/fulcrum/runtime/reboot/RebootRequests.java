@@ -127,13 +127,20 @@ record RebootRequests(Membership membership) {
         return stops;
     }
 
+    /** Returns the max time for which a node is out of service: for its reboot, and for its check. */
+    static Duration downtimeFor(Duration timeout) {
+        return timeout.multipliedBy(2);
+    }
+
     /**
      * Sends an order in the name of the administrator. {@code timeout} applies to the reboot, and again to the check.
      */
     CompletableFuture<?> order(RebootPlan plan, RebootSteps.Order order, Duration timeout) {
         Caller caller = new Caller(plan.by(), Role.ADMIN, membership.name(), 0);
         RebootPlan.Node node = order.node();
-        int keepSeconds = node.before() == NodeAvailability.State.OPEN ? (int) (2 * timeout.toSeconds()) : 0;
+        int keepSeconds = node.before() == NodeAvailability.State.OPEN
+                ? (int) downtimeFor(timeout).toSeconds()
+                : 0;
         CompletableFuture<?> answer = switch (order.kind()) {
             case DRAIN, CLOSE ->
                 requests()

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.scheduling;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
@@ -25,6 +26,9 @@ public record JobDrainOrder(
         boolean onlyCloses,
         int keepSeconds,
         boolean resetsConnections) {
+    /** The value of {@link #keepSeconds} for a power-off. It exceeds the downtime of any reboot. */
+    public static final Duration KEEP_DURING_POWER_OFF = Duration.ofDays(30);
+
     private static final int MAX_FREED = 4096;
     private static final Pattern SUBJECT = Pattern.compile("[^\\s,]{1,100}");
 
@@ -36,6 +40,17 @@ public record JobDrainOrder(
     /** Creates an order that frees no single job. */
     public JobDrainOrder(boolean nohup, Optional<Instant> deadline, boolean hibernates) {
         this(nohup, deadline, hibernates, Set.of(), false, 0, false);
+    }
+
+    /** Returns the max time for which the node is down, if its stored jobs must continue after a reboot. Else zero. */
+    public Duration downtime() {
+        return Duration.ofSeconds(keepSeconds < KEEP_DURING_POWER_OFF.toSeconds() ? keepSeconds : 0);
+    }
+
+    /** Returns this order with another {@link #keepSeconds}. */
+    public JobDrainOrder keeping(Duration time) {
+        return new JobDrainOrder(
+                nohup, deadline, hibernates, freed, onlyCloses, (int) time.toSeconds(), resetsConnections);
     }
 
     /** Returns whether a job may lose its terminal and its pipes. */

@@ -3,10 +3,12 @@ package org.fulcrum.runtime.slurm;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.log.Failures;
 
 /**
  * A job of Slurm that only sleeps. It has the demands of another job, and a priority just below that of a job of a
@@ -33,8 +35,31 @@ public record Placeholder(
 
     /** Submits the job for the model's user, account and QOS. Returns its id. */
     public String submitAsOwner(boolean needsLicences) throws IOException {
+        String id = submit(optionsOfOwner(needsLicences));
+        slurm.run("scontrol", "update", "JobId=" + id, "Priority=" + (TOP_PRIORITY - 1), "StartTime=now");
+        return id;
+    }
+
+    /** Returns why Slurm would refuse {@link #submitAsOwner} with licences. Submits nothing. */
+    public Optional<String> refusalAsOwner() throws IOException {
+        List<String> options = optionsOfOwner(true);
+        options.add("--test-only");
+        try {
+            slurm.run(command(options).toArray(String[]::new));
+            return Optional.empty();
+        } catch (SlurmException failed) {
+            if (failed.isTimeout()) {
+                throw failed;
+            }
+            // Unlike a submission, the test also fails if no node is available.
+            return Optional.of(Failures.describe(failed).replaceFirst("^.*?has failed: (allocation failure: )?", ""))
+                    .filter(cause -> !cause.matches("(?i)requ(est|ir)ed nodes? .*"));
+        }
+    }
+
+    /** Only an operator may set a priority, and sbatch gives up its rights before it submits. */
+    private List<String> optionsOfOwner(boolean needsLicences) {
         SlurmJob.Owner owner = model.owner();
-        // Only an operator may set a priority, and sbatch gives up its rights before it submits.
         List<String> options = new ArrayList<>(List.of(
                 "--uid=" + Integer.toUnsignedString(owner.uid()),
                 "--gid=" + Integer.toUnsignedString(owner.gid()),
@@ -42,12 +67,16 @@ public record Placeholder(
         addUnlessEmpty(options, "--account=", owner.account());
         addUnlessEmpty(options, "--qos=", owner.qos());
         addUnlessEmpty(options, "--licenses=", needsLicences ? model.demands().licences() : "");
-        String id = submit(options);
-        slurm.run("scontrol", "update", "JobId=" + id, "Priority=" + (TOP_PRIORITY - 1), "StartTime=now");
-        return id;
+        return options;
     }
 
     private String submit(List<String> options) throws IOException {
+        String id = slurm.submit(command(options));
+        submitted.accept(id);
+        return id;
+    }
+
+    private List<String> command(List<String> options) throws IOException {
         SlurmJob.Demands demands = model.demands().perNode();
         List<String> words = new ArrayList<>(List.of(
                 "sbatch",
@@ -69,14 +98,12 @@ public record Placeholder(
                 "--exclude=",
                 Stream.concat(
                                 excludedNodes.stream().map(SlurmController::slurmName),
-                                Stream.of(demands.excludedNodes()))
+                                Stream.of(slurm.excludedNodes(model)))
                         .filter(list -> !list.isEmpty())
                         .collect(Collectors.joining(",")));
         words.addAll(options);
         words.add("--wrap=exec sleep 120");
-        String id = slurm.submit(words);
-        submitted.accept(id);
-        return id;
+        return words;
     }
 
     private static void addUnlessEmpty(List<String> words, String option, String value) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.input.NodeList;
 import org.fulcrum.runtime.linux.proc.KernelText;
 
@@ -13,7 +14,12 @@ import org.fulcrum.runtime.linux.proc.KernelText;
  */
 public record SiteReservations(List<Entry> entries) {
     /** One reservation. Its times are in seconds since 1970. */
-    public record Entry(String name, Set<String> nodes, long startSeconds, long endSeconds) {}
+    public record Entry(String name, Set<String> nodes, long startSeconds, long endSeconds, boolean isMaintenance) {
+        /** Returns whether the reservation serves a stored job or a rolling reboot. */
+        public boolean isOfFulcrum() {
+            return name.startsWith("fulcrum-");
+        }
+    }
 
     /** Asks the controller. */
     public static SiteReservations read(SlurmController slurm) throws IOException {
@@ -28,7 +34,8 @@ public record SiteReservations(List<Entry> entries) {
                         fields.getOrDefault("ReservationName", ""),
                         Set.copyOf(NodeList.expand(fields.getOrDefault("Nodes", ""))),
                         KernelText.number(fields.getOrDefault("StartTime", "")).orElse(0),
-                        KernelText.number(fields.getOrDefault("EndTime", "")).orElse(Long.MAX_VALUE)))
+                        KernelText.number(fields.getOrDefault("EndTime", "")).orElse(Long.MAX_VALUE),
+                        SlurmNode.words(fields.getOrDefault("Flags", "")).contains("MAINT")))
                 .filter(entry -> !entry.name.startsWith(BatchProxy.reservationOf("j-")))
                 .toList());
     }
@@ -38,12 +45,15 @@ public record SiteReservations(List<Entry> entries) {
      * is 0 for a job without a limit.
      */
     public Optional<String> conflict(String node, long nowSeconds, long endSeconds) {
+        return overlapping(node, nowSeconds, endSeconds).map(Entry::name).findFirst();
+    }
+
+    /** Returns all reservations that {@link #conflict}. */
+    public Stream<Entry> overlapping(String node, long nowSeconds, long endSeconds) {
         return entries.stream()
                 .filter(entry -> entry.nodes.contains(node)
                         && entry.endSeconds > nowSeconds
-                        && (endSeconds == 0 || entry.startSeconds < endSeconds))
-                .map(Entry::name)
-                .findFirst();
+                        && (endSeconds == 0 || entry.startSeconds < endSeconds));
     }
 
     /** Throws the first {@link #conflict} of some nodes. */

@@ -18,6 +18,9 @@ final class SlurmCommands implements SlurmLink {
     private static final Pattern RELEASE = Pattern.compile("\\b(\\d{2})\\.(\\d{2})\\.");
     private static final Recent<Integer> KNOWN_RELEASE = new Recent<>(() -> releaseIn(run("scontrol", "--version")));
 
+    /** Earlier releases of squeue have the excluded nodes only as {@code %x}, which cannot join named fields. */
+    private static final int RELEASE_WITH_EXC_NODES = 2405;
+
     /** Slurm's commands read options from variables. And sbatch passes all variables on to its job. */
     private static final Pattern KEPT_VARIABLE =
             Pattern.compile("PATH|LD_LIBRARY_PATH|SLURM_CONF(_SERVER)?|SLURM_SACK_\\w+|TZ");
@@ -39,6 +42,20 @@ final class SlurmCommands implements SlurmLink {
             }
             throw failed;
         }
+    }
+
+    @Override
+    public String excludedNodes(SlurmJob job) throws IOException {
+        if (release() >= RELEASE_WITH_EXC_NODES) {
+            return job.demands().excludedNodes();
+        }
+        String start = job.id() + " ";
+        return run("squeue", "--all", "--noheader", "--states=all", "--jobs=" + job.id(), "--format=%A %x")
+                .lines()
+                .filter(line -> line.startsWith(start))
+                .map(line -> line.substring(start.length()).strip())
+                .findFirst()
+                .orElse("");
     }
 
     /** Returns the release of the commands, such as 2205. */

@@ -103,13 +103,9 @@ public final class SlurmController {
         return link.jobs(options);
     }
 
-    /**
-     * Returns the names that a user has given the standard output and the standard error of a job, with their
-     * {@code %j}.
-     */
-    public List<String> outputPatterns(String id) throws IOException {
-        return List.of(run("squeue", "--all", "--noheader", "--jobs=" + id, "--Format=STDOUT:\u001f,STDERR:")
-                .split("[\u001f\n]"));
+    /** Returns the list of nodes that a job must not use, such as {@code n[1-3]}. May be empty. */
+    public String excludedNodes(SlurmJob job) throws IOException {
+        return link.excludedNodes(job);
     }
 
     /** Returns the settings of the cluster. */

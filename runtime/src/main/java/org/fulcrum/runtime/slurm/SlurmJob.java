@@ -42,6 +42,7 @@ public record SlurmJob(
         String nodeList,
         Demands demands,
         Times times,
+        JobStreams streams,
         String reservation,
         String adminComment) {
     /** For whom the job runs. The account and the QOS are empty without accounting. */
@@ -52,6 +53,7 @@ public record SlurmJob(
      *
      * @param hasDevices whether the job has generic resources, such as GPUs
      * @param constraint an expression of features
+     * @param excludedNodes always empty before Slurm 24.05; use {@link SlurmController#excludedNodes}
      */
     public record Demands(
             String partition,
@@ -89,6 +91,7 @@ public record SlurmJob(
      * @param startSeconds the real or the expected start, since 1970
      * @param endSeconds the end of the job's time, since 1970
      * @param preemptSeconds the start of the grace time of a preemption, since 1970
+     * @param deadlineSeconds the value of {@code --deadline}, since 1970
      */
     public record Times(
             long limitMinutes,
@@ -96,7 +99,8 @@ public record SlurmJob(
             long eligibleSeconds,
             long startSeconds,
             long endSeconds,
-            long preemptSeconds) {}
+            long preemptSeconds,
+            long deadlineSeconds) {}
 
     private static final List<String> FIELDS = List.of(
             "JobID",
@@ -125,6 +129,11 @@ public record SlurmJob(
             "EligibleTime",
             "StartTime",
             "EndTime",
+            "Deadline",
+            "WorkDir",
+            "STDIN",
+            "STDOUT",
+            "STDERR",
             "Partition",
             "Reservation",
             "Licenses",
@@ -228,7 +237,9 @@ public record SlurmJob(
                         number.applyAsLong("EligibleTime"),
                         number.applyAsLong("StartTime"),
                         minutes.applyAsLong("TimeLimit") == 0 ? 0 : number.applyAsLong("EndTime"),
-                        number.applyAsLong("PreemptTime")),
+                        number.applyAsLong("PreemptTime"),
+                        number.applyAsLong("Deadline")),
+                new JobStreams(text.apply("WorkDir"), text.apply("STDIN"), text.apply("STDOUT"), text.apply("STDERR")),
                 text.apply("Reservation"),
                 text.apply("admin_comment"));
     }
@@ -275,6 +286,7 @@ public record SlurmJob(
                 nodeList,
                 even,
                 times,
+                streams,
                 reservation,
                 adminComment);
     }
@@ -322,6 +334,11 @@ public record SlurmJob(
      */
     public boolean isOn(String node) {
         return nodes().containsAll(List.of(SlurmController.slurmName(node).split(",")));
+    }
+
+    /** Returns the final state with its reason, such as {@code FAILED (JobLaunchFailure)}. */
+    public String describeEnd() {
+        return reason.matches("|None") ? state : state + " (" + reason + ")";
     }
 
     /** Returns what the job waits for, in Slurm's words. */

@@ -10,4 +10,9 @@ public interface SlurmLink {
 
     /** Returns the jobs that some options of squeue select. */
     List<SlurmJob> jobs(String... options) throws IOException;
+
+    /** Returns the list of nodes that a job must not use. */
+    default String excludedNodes(SlurmJob job) throws IOException {
+        return job.demands().excludedNodes();
+    }
 }

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.slurm;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A partition, as {@code scontrol --oneliner show partition} prints it. */
 public record SlurmPartition(Map<String, String> fields) {
@@ -21,6 +23,25 @@ public record SlurmPartition(Map<String, String> fields) {
     /** Returns whether Slurm starts the jobs that wait in this partition. */
     public boolean startsJobs() {
         return get("State").equals("UP") || get("State").equals("DRAIN");
+    }
+
+    /** Returns the key of a setting with which the partition would not start a job again. */
+    public Optional<String> keyAgainst(SlurmJob job) {
+        String qos = job.owner().qos();
+        if (lists("DenyAccounts", job.owner().account())) {
+            return Optional.of("DenyAccounts");
+        }
+        if (lists("DenyQos", qos)) {
+            return Optional.of("DenyQos");
+        }
+        if (!qos.isEmpty() && !get("AllowQos").matches("|ALL") && !lists("AllowQos", qos)) {
+            return Optional.of("AllowQos");
+        }
+        return Optional.empty();
+    }
+
+    private boolean lists(String key, String name) {
+        return !name.isEmpty() && Stream.of(get(key).split(",")).anyMatch(name::equalsIgnoreCase);
     }
 
     /** Returns whether preemption requeues the jobs of this partition. */

@@ -66,6 +66,11 @@ public record SlurmSettings(Map<String, String> values) {
         return SlurmCommands.releaseIn(get("SLURM_VERSION"));
     }
 
+    /** Returns whether a requeued job loses its licences, as in Slurm 25.05 to 25.11.6. */
+    public boolean dropsLicences() {
+        return get("SLURM_VERSION").matches("25\\.(05\\..*|11\\.[0-6](\\D.*)?)");
+    }
+
     /** Returns whether a job that starts again appends to its output, unless the job asks for something else. */
     public boolean appendsOutput() {
         return get("JobFileAppend").matches("(?i)1|yes|true");

@@ -23,6 +23,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
+import org.fulcrum.runtime.job.move.FileOpening;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobInspection;
@@ -130,6 +131,11 @@ public class ScriptedJobMoves implements JobMoves {
 
     @Override
     public void removeTree(Job job, String path) {}
+
+    @Override
+    public Optional<String> openingObstacle(Job job, List<FileOpening> files) {
+        return Optional.empty();
+    }
 
     @Override
     public boolean owns(int pid) {

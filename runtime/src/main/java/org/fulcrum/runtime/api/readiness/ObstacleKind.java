@@ -19,6 +19,12 @@ public enum ObstacleKind {
     NO_REQUEUE("job-slurm", "job that must not be requeued", "submit with --requeue, or set JobRequeue=1"),
     HELD("job-slurm", "held job", "run `scontrol release`"),
     CLOSED_PARTITION("job-slurm", "closed partition", "open the partition"),
+    PARTITION_LIMIT("job-slurm", "partition that no longer admits the job", Remedies.WAIT),
+    RESERVATION_AHEAD("job-slurm", "job that would run into a reservation", Remedies.WAIT),
+    DEADLINE("job-slurm", "job close to its deadline", Remedies.WAIT),
+    LOST_TURN("job-slurm", "job that would lose its turn at a limit or licence", Remedies.WAIT),
+    CLOSED_STREAM("job-slurm", "input or output that Slurm cannot open again", "restore its path"),
+    DROPPED_LICENCES("job-slurm", "licences that a requeue would drop", "upgrade to Slurm 25.11.7 or later"),
     NO_STORAGE("job-storage", "no checkpoint directory", "set checkpoint.directory"),
     OUTSIDE_CONNECTION(
             "job-outsider",

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.cli.text.Verb;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.member.socket.LocalClient;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
 
 /**
@@ -29,7 +30,6 @@ record PowerOffCommand(Verb verb, LocalClient local) {
     /** The reason of the nodes that were open. Only these nodes open again. */
     private static final String REASON = "planned power-off";
 
-    private static final Duration KEEP = Duration.ofDays(30);
     private static final Duration POLL = Duration.ofSeconds(1);
 
     /** If no job resumes for this time, the jobs of absent nodes may start elsewhere. */
@@ -89,7 +89,8 @@ record PowerOffCommand(Verb verb, LocalClient local) {
         }
         for (JobDrainCommand drain : drains.values()) {
             JsonObject request = drain.request("job-drain");
-            request.addProperty("keepSeconds", drain.reason().equals(REASON) ? KEEP.toSeconds() : 0);
+            request.addProperty(
+                    "keepSeconds", drain.reason().equals(REASON) ? JobDrainOrder.KEEP_DURING_POWER_OFF.toSeconds() : 0);
             order(drain.node(), request);
         }
         local.close(); // each further request has its own connection, so that the wait survives a restart

@@ -47,7 +47,11 @@ final class SlurmDisableVerb extends SlurmChangeVerb {
                     .toList();
             switch (kind) {
                 case STORED ->
-                    warn("jobs", "stored jobs", ids, "run `fulcrum resume` and let them end, or cancel them");
+                    warn(
+                            "jobs",
+                            "the ids of stored jobs",
+                            ids,
+                            "run `fulcrum resume` and let them end, or cancel them");
                 case IN_HANDOVER ->
                     warn(
                             "jobs",

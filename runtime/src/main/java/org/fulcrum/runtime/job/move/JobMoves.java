@@ -2,6 +2,7 @@ package org.fulcrum.runtime.job.move;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public interface JobMoves extends JobTransport {
      * @param cause why the job moves
      * @param forbidden the kinds of warnings that prevent the move
      * @param resetsConnections whether a person has allowed the reset of all outside connections
+     * @param downtime max time for which a reboot takes the node down; zero if the move serves no reboot
      * @param beforeCommit runs while the job is frozen, and the destination has its image
      */
     record Options(
@@ -42,6 +44,7 @@ public interface JobMoves extends JobTransport {
             MoveCause cause,
             Set<Obstacle> forbidden,
             boolean resetsConnections,
+            Duration downtime,
             FrozenStep beforeCommit) {
         /** Creates options without a step of the caller. */
         public Options(
@@ -51,7 +54,7 @@ public interface JobMoves extends JobTransport {
                 MoveCause cause,
                 Set<Obstacle> forbidden,
                 boolean resetsConnections) {
-            this(nohup, allowsCpuMismatch, timing, cause, forbidden, resetsConnections, FrozenStep.NONE);
+            this(nohup, allowsCpuMismatch, timing, cause, forbidden, resetsConnections, Duration.ZERO, FrozenStep.NONE);
         }
 
         /** Creates options that forbid no kind of warning. */
@@ -61,12 +64,18 @@ public interface JobMoves extends JobTransport {
 
         /** Returns these options with the value of {@code --reset-connections}. */
         public Options withResets(boolean isAllowed) {
-            return new Options(nohup, allowsCpuMismatch, timing, cause, forbidden, isAllowed, beforeCommit);
+            return new Options(nohup, allowsCpuMismatch, timing, cause, forbidden, isAllowed, downtime, beforeCommit);
+        }
+
+        /** Returns these options with another {@link #downtime}. */
+        public Options withDowntime(Duration max) {
+            return new Options(
+                    nohup, allowsCpuMismatch, timing, cause, forbidden, resetsConnections, max, beforeCommit);
         }
 
         /** Returns these options with a step of the caller. */
         public Options with(FrozenStep step) {
-            return new Options(nohup, allowsCpuMismatch, timing, cause, forbidden, resetsConnections, step);
+            return new Options(nohup, allowsCpuMismatch, timing, cause, forbidden, resetsConnections, downtime, step);
         }
 
         ResetRules.Occasion resetOccasion() {
@@ -166,6 +175,9 @@ public interface JobMoves extends JobTransport {
 
     /** Removes a directory with the rights of a job that has moved to this node. */
     void removeTree(Job job, String path);
+
+    /** Returns why the user of a running job cannot open one of some files, in the mounts of this node. */
+    Optional<String> openingObstacle(Job job, List<FileOpening> files) throws IOException;
 
     /** Returns the state of the files of a job whose first home is this node. Empty if there is nothing to report. */
     Optional<ReturnState> returnOf(String jobId);

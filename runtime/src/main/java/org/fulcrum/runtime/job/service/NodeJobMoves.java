@@ -32,7 +32,9 @@ import org.fulcrum.runtime.job.caller.Pumps;
 import org.fulcrum.runtime.job.caller.ShutdownSignals;
 import org.fulcrum.runtime.job.copy.KeptFiles;
 import org.fulcrum.runtime.job.examination.ProvenDirectories;
+import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.job.increment.NodeIncrements;
+import org.fulcrum.runtime.job.move.FileOpening;
 import org.fulcrum.runtime.job.move.Handover;
 import org.fulcrum.runtime.job.move.Handovers;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
@@ -419,6 +421,16 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
         JobUser user = records.arrivalOf(job).map(MoveRecord::user).orElse(new JobUser(job.uid(), NO_GROUP, List.of()));
         try (UserAgent agent = context().agentOf(user, 0)) {
             agent.removeTree(path);
+        }
+    }
+
+    @Override
+    public Optional<String> openingObstacle(Job job, List<FileOpening> files) throws IOException {
+        JobUser first = MemberChecks.userOf(job.firstPid());
+        try (UserAgent agent = context().agentOf(new JobUser(job.uid(), first.gid(), first.groups()), 0)) {
+            return files.stream().flatMap(file -> file.obstacle(agent).stream()).findFirst();
+        } catch (RuntimeException e) {
+            throw new IOException("cannot check the files of job " + job.shownId() + ": " + Failures.describe(e), e);
         }
     }
 

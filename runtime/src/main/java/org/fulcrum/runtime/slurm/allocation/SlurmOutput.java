@@ -18,7 +18,9 @@ import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.UncachedFile;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.JobStreams;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
 
 /** Finds out who else writes to the output of a protected job: Slurm, the proxy, or other jobs. */
 public final class SlurmOutput {
@@ -62,9 +64,9 @@ public final class SlurmOutput {
             if (path.startsWith("/")
                     && !path.equals("/dev/null")
                     && !isOfOneJob(proxy, path)
-                    && SlurmController.INSTALLED.outputPatterns(proxy.job().id()).stream()
-                            .skip(stream - 1)
-                            .limit(1)
+                    && SlurmController.INSTALLED.job(proxy.job().id()).stream()
+                            .map(SlurmJob::streams)
+                            .map(stream == 1 ? JobStreams::outputOrDefault : JobStreams::errorOrOutput)
                             .noneMatch(ID_OF_TASK.asPredicate())) {
                 paths.add(path);
             }

@@ -52,6 +52,21 @@ record AllocationSteps(RequeueState state) {
         state.context().reached(SlurmFaultPoint.SLURM_REQUEUED);
     }
 
+    void revive(SlurmJob failed) throws IOException {
+        String cause = "Slurm has ended the job on " + state.record().target() + " as " + failed.describeEnd();
+        LOG.warn(
+                LogEvent.SLURM_FAILED,
+                "requeuing job {} for this node: {}",
+                state.job().label(),
+                cause);
+        state.setResult(RequeueState.rolledBack(cause));
+        state.store(state.record().withTarget(state.context().self(), failed.restarts()));
+        state.context().slurm().requeueEnded(failed);
+        state.noteRequeue();
+        state.restartWait();
+        state.forgetRelease();
+    }
+
     /** A job without its room still waits at the head of the queue. */
     private void keepRoom(SlurmJob slurmJob, Ticket ticket) throws IOException {
         try {

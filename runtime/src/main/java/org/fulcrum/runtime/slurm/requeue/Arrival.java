@@ -336,7 +336,7 @@ final class Arrival implements JobSteps {
                     .update(
                             waiting.get(),
                             "ExcNodeList="
-                                    + (former.demands().excludedNodes() + "," + former.nodeList())
+                                    + (context.slurm().excludedNodes(former) + "," + former.nodeList())
                                             .replaceFirst("^,", ""));
         }
         context.tickets()

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCause;
@@ -64,13 +65,18 @@ record NextAllocation(String target, boolean keepsRoom) {
     /** Adds a replacement for each further closed node of the job. Returns false if too few nodes have room. */
     private static boolean replaceClosedNodes(
             SlurmContext context, RequeueCheck check, Map<String, String> replacements) throws IOException {
-        List<SlurmNode> nodes = context.cluster().nodes().get(Duration.ZERO);
-        List<String> closed = nodes.stream()
+        List<String> closed = context.cluster().nodes().get(Duration.ZERO).stream()
                 .filter(node -> node.isClosed() && check.slurmJob().isOn(node.name()))
                 .map(SlurmNode::name)
                 .filter(name -> !replacements.containsKey(name))
                 .toList();
-        Set<String> roomy = closed.isEmpty() ? Set.of() : check.nodesWithRoom(context, nodes, true);
+        Set<String> roomy = closed.isEmpty()
+                ? Set.of()
+                : check.nodesWithRoom(
+                        context,
+                        new NextStartCheck(context, check, ClusterFacts.SHARED_AGE)
+                                .forecast(Optional.empty(), MoveCause.DRAIN, Duration.ZERO),
+                        true);
         List<String> spare = context.ports().site().openNodes().stream()
                 .map(node -> SlurmController.slurmName(node.name()))
                 .filter(name -> roomy.contains(name) && !replacements.containsValue(name))

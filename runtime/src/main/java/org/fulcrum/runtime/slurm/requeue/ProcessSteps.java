@@ -10,6 +10,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.log.LogEvent;
@@ -119,9 +120,12 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
                 : 0;
     }
 
-    void pause() throws IOException {
-        String cause = "Slurm has not started the job on " + state.record().target() + " in time: "
-                + (state.trouble().isEmpty() ? state.waitsFor() : state.trouble());
+    void pause(RequeueRules.Answer answer) throws IOException {
+        String cause = answer instanceof RequeueRules.Answer.Failure(Optional<SlurmJob> failed)
+                ? failed.map(job -> "Slurm has ended the job as " + job.describeEnd())
+                        .orElse("Slurm no longer has the job")
+                : "Slurm has not started the job on " + state.record().target() + " in time: "
+                        + (state.trouble().isEmpty() ? state.waitsFor() : state.trouble());
         long now = state.context().clock().epochMillis();
         MoveResult stored;
         try {
@@ -134,7 +138,11 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
             state.setResult(stored);
             state.context().local().killDetached(state.job());
             state.store(state.record().paused(true, now));
-            allocation.dropTarget(cause);
+            if (answer instanceof RequeueRules.Answer.Failure) {
+                state.warnings().accept(Obstacle.SLURM.warning(cause + "; the job is stored, see `fulcrum jobs`"));
+            } else {
+                allocation.dropTarget(cause);
+            }
         } else {
             LOG.warn(
                     LogEvent.SLURM_FAILED,

@@ -160,14 +160,12 @@ final class Requeue implements JobSteps {
             return new RequeueRules.Answer.Silence();
         }
         try {
-            Optional<SlurmJob> living =
-                    state.context().slurm().job(state.job().slurmId()).filter(found -> !found.isOver());
-            living.ifPresent(state.turn()::observe);
-            state.setWaitsFor(living.filter(found -> !found.isAllocated())
+            Optional<SlurmJob> job = state.context().slurm().job(state.job().slurmId());
+            job.filter(found -> !found.isOver()).ifPresent(state.turn()::observe);
+            state.setWaitsFor(job.filter(found -> !found.isAllocated())
                     .map(SlurmJob::waitsFor)
                     .orElse(""));
-            return living.<RequeueRules.Answer>map(RequeueRules.Answer.Living::new)
-                    .orElse(new RequeueRules.Answer.End());
+            return RequeueRules.Answer.of(job);
         } catch (IOException e) {
             state.noteTrouble(e);
             return new RequeueRules.Answer.Silence();
@@ -191,6 +189,8 @@ final class Requeue implements JobSteps {
     private void carryOut(RequeueRules.Step step, RequeueRules.Answer answer) throws IOException {
         Optional<SlurmJob> living =
                 answer instanceof RequeueRules.Answer.Living(SlurmJob found) ? Optional.of(found) : Optional.empty();
+        Optional<SlurmJob> failed =
+                answer instanceof RequeueRules.Answer.Failure(Optional<SlurmJob> found) ? found : Optional.empty();
         switch (step) {
             case WAIT -> {
                 if (living.isPresent()) {
@@ -200,10 +200,11 @@ final class Requeue implements JobSteps {
             case GIVE_BACK -> processes.giveBack();
             case PROCEED -> processes.proceed();
             case REQUEUE -> allocation.requeue(living.orElseThrow());
+            case REVIVE -> allocation.revive(failed.orElseThrow());
             case RELEASE -> allocation.release(living.orElseThrow());
             case OPEN_NODE -> allocation.openLocalNode();
             case SWITCH_TARGET -> allocation.switchTarget(living.orElseThrow());
-            case PAUSE -> processes.pause();
+            case PAUSE -> processes.pause(answer);
             case DROP_TARGET ->
                 allocation.dropTarget("Slurm has not started the job on "
                         + state.record().target() + " within 30 s: " + state.waitsFor());

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.slurm.requeue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -40,7 +41,6 @@ record RequeueCheck(
         SlurmJob slurmJob,
         SlurmAllocation proxy,
         SlurmNode node,
-        boolean partitionStartsJobs,
         Optional<String> directObstacle,
         List<Reason> warnings,
         Optional<Duration> idleLimit,
@@ -156,10 +156,6 @@ record RequeueCheck(
                 slurmJob.withRoomFor(job.parts()),
                 proxy,
                 node,
-                partitions.stream()
-                        .filter(partition ->
-                                partition.name().equals(slurmJob.demands().partition()))
-                        .allMatch(SlurmPartition::startsJobs),
                 settings.epilogObstacles(context.self()).stream()
                         .findFirst()
                         .map(SlurmSettings.Problem::describe)
@@ -253,17 +249,18 @@ record RequeueCheck(
         if (slurmJob.isPreempted()) { // it would get only the rest of its grace time
             throw refusal(job, "is being preempted, so it can only hibernate");
         }
-        if (slurmJob.showsAdminHold()) {
-            throw refusal(
-                    job, ObstacleKind.HELD.blocker("would not start again, because an administrator holds it"), "");
+    }
+
+    /** Throws the first blocker of a forecast. Returns this check with the warnings of the forecast. */
+    RequeueCheck require(NextStart next) throws OperatorException {
+        List<Reason> all = new ArrayList<>(warnings);
+        for (Reason finding : next.findings()) {
+            if (finding.severity() == Reason.Severity.BLOCKER) {
+                throw refusal(job, finding, "");
+            }
+            all.add(finding.withText("Slurm job " + slurmJob.handle() + " " + finding.text()));
         }
-        if (!partitionStartsJobs) {
-            throw refusal(
-                    job,
-                    ObstacleKind.CLOSED_PARTITION.blocker("would not start again, because the partition "
-                            + slurmJob.demands().partition() + " is closed"),
-                    "");
-        }
+        return new RequeueCheck(job, slurmJob, proxy, node, directObstacle, all, idleLimit, startsSteps, keepsOutput);
     }
 
     /** Returns a blocker if Slurm's power saving could switch this node off during a move of the expected duration. */
@@ -313,18 +310,19 @@ record RequeueCheck(
     /**
      * Returns the other nodes on which Slurm could start the job now, by their names in Slurm.
      *
+     * @param next the forecast of a migration
      * @param goesFirst whether the job may take room that Slurm keeps for a job that waits
      */
-    Set<String> nodesWithRoom(SlurmContext context, List<SlurmNode> nodes, boolean goesFirst) throws IOException {
-        Set<String> excluded = context.slurm().names(slurmJob.demands().excludedNodes());
-        // For a job with one node, Slurm itself checks the reserved cores.
-        SiteReservations reserved =
-                job.hasPeers() ? SiteReservations.read(context.slurm()) : new SiteReservations(List.of());
-        long nowSeconds = context.clock().epochMillis() / 1000;
-        return nodes.stream()
+    Set<String> nodesWithRoom(SlurmContext context, NextStart next, boolean goesFirst) throws IOException {
+        Set<String> excluded = context.slurm().names(context.slurm().excludedNodes(slurmJob));
+        // For a job with one node, Slurm itself checks the reserved cores, except those of a maintenance.
+        SiteReservations reserved = job.hasPeers() ? next.facts().reservations() : new SiteReservations(List.of());
+        long nowSeconds = next.facts().nowSeconds();
+        return next.facts().nodes().stream()
                 .filter(to -> !to.name().equals(node.name())
                         && !slurmJob.isOn(to.name())
                         && !excluded.contains(to.name())
+                        && next.conflictOn(to.name()).isEmpty()
                         && reserved.conflict(
                                         to.name(), nowSeconds, slurmJob.times().endSeconds())
                                 .isEmpty()

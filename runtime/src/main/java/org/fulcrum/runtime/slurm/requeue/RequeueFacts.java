@@ -1,8 +1,11 @@
 package org.fulcrum.runtime.slurm.requeue;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.FileOpening;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
@@ -24,4 +27,7 @@ interface RequeueFacts {
 
     /** Returns the text of a batch script. */
     String script(SlurmSettings settings, String slurmId);
+
+    /** Returns why the user of a job cannot open one of some files on this node. */
+    Optional<String> openingObstacle(Job job, List<FileOpening> files) throws IOException;
 }

@@ -2,9 +2,11 @@ package org.fulcrum.runtime.slurm.requeue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
@@ -12,11 +14,11 @@ import org.fulcrum.runtime.api.readiness.Prospect;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.move.FileOpening;
 import org.fulcrum.runtime.job.network.PartMounts;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.slurm.BatchProxy;
-import org.fulcrum.runtime.slurm.Recent;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
@@ -73,7 +75,8 @@ public record RequeueForecast(
         }
         try {
             RequeueCheck check = RequeueCheck.of(facts, job, Duration.ZERO);
-            Prospect hibernate = Prospect.of(check.warnings());
+            Prospect hibernate = Prospect.of(
+                    check.require(forecast(check, Optional.of(Job.STORAGE))).warnings());
             return new Result(hibernate.and(migration(check, canStore)), hibernate, protect, check.needsStorage());
         } catch (OperatorException e) {
             return new Result(refusal(e), refusal(e), protect, false);
@@ -83,9 +86,15 @@ public record RequeueForecast(
         }
     }
 
-    private static Prospect migration(RequeueCheck check, boolean canStore) {
+    private NextStart forecast(RequeueCheck check, Optional<String> destination) throws IOException {
+        return new NextStartCheck(new Facts(), check, Duration.ZERO)
+                .forecast(destination, MoveCause.ORDER, Duration.ZERO);
+    }
+
+    private Prospect migration(RequeueCheck check, boolean canStore) throws IOException {
         try {
             check.requireMovable(canStore);
+            RequeueCheck unusedCheck = check.require(forecast(check, Optional.empty()));
             return Prospect.of(check.powerSavingBlocker(0).filter(_ -> !check.needsStorage()).stream()
                     .toList());
         } catch (OperatorException e) {
@@ -152,8 +161,7 @@ public record RequeueForecast(
 
         @Override
         public ClusterFacts cluster() {
-            return new ClusterFacts(
-                    new Recent<>(() -> settings), new Recent<>(slurm::partitions), new Recent<>(slurm::nodes));
+            return new ClusterFacts(clock, slurm, () -> settings);
         }
 
         @Override
@@ -169,6 +177,12 @@ public record RequeueForecast(
         @Override
         public String script(SlurmSettings current, String slurmId) {
             return current.batchScript(self, slurmId);
+        }
+
+        /** Only the daemon's check before a handover has an agent for this. */
+        @Override
+        public Optional<String> openingObstacle(Job examined, List<FileOpening> files) {
+            return Optional.empty();
         }
     }
 }

@@ -29,6 +29,8 @@ final class RequeueRules {
         PROCEED,
         /** Ends the job's allocation. */
         REQUEUE,
+        /** Requeues a job that has failed in Slurm, for an allocation on this node. */
+        REVIVE,
         /** Lets the job start in the reservation. */
         RELEASE,
         /** Lifts a drain of this node in Slurm, because the job must start here. */
@@ -56,11 +58,25 @@ final class RequeueRules {
         /** The controller is down or slow. */
         record Silence() implements Answer {}
 
-        /** The job has ended, or Slurm has forgotten it. */
+        /** A person, a time limit or a preemption has ended the job. */
         record End() implements Answer {}
+
+        /** The job has ended although nobody has wanted that, or Slurm has forgotten it. */
+        record Failure(Optional<SlurmJob> job) implements Answer {}
 
         /** The job waits or runs. */
         record Living(SlurmJob job) implements Answer {}
+
+        /** Classifies the controller's record of the job. */
+        static Answer of(Optional<SlurmJob> job) {
+            if (job.isPresent() && !job.get().isOver()) {
+                return new Living(job.get());
+            }
+            return job.filter(found -> found.state().matches("CANCELLED|TIMEOUT|PREEMPTED"))
+                            .isPresent()
+                    ? new End()
+                    : new Failure(job);
+        }
     }
 
     /**
@@ -111,6 +127,9 @@ final class RequeueRules {
         boolean runsHere = facts.fate == JobProcesses.Fate.RUNS_HERE;
         boolean isOverdue =
                 runsHere && !record.isPaused() && (facts.awaitsShutdown || facts.sinceRequeue.compareTo(GRACE) > 0);
+        if (facts.answer instanceof Answer.Failure(Optional<SlurmJob> failed)) {
+            return !runsHere ? Step.END_JOB : isOverdue ? Step.PAUSE : afterFailure(record, facts, failed);
+        }
         if (!(facts.answer instanceof Answer.Living(SlurmJob job))) {
             return isOverdue ? Step.PAUSE : Step.WAIT;
         }
@@ -133,10 +152,28 @@ final class RequeueRules {
         return facts.sinceRelease.isEmpty() ? Step.RELEASE : isLocal ? Step.OPEN_NODE : Step.WAIT;
     }
 
+    /**
+     * The processes are healthy, so they get an allocation on this node again, or else are stored. A job that cannot be
+     * stored stays frozen for as long as Slurm can requeue it.
+     */
+    private static Step afterFailure(RequeueRecord record, Facts facts, Optional<SlurmJob> failed) {
+        if (failed.filter(job -> !record.target().equals(facts.self) || job.restarts() <= record.restarts())
+                .isPresent()) {
+            return Step.REVIVE;
+        }
+        if (!record.isPaused()) {
+            return Step.PAUSE;
+        }
+        if (failed.isEmpty()) {
+            return Step.END_JOB;
+        }
+        return facts.sinceRelease.isEmpty() || exceeds(facts.sinceRelease, START_TIMEOUT) ? Step.REVIVE : Step.WAIT;
+    }
+
     /** The node on which Slurm starts the job resumes it. {@link StoredSlurmJobs} ends a job that is cancelled. */
     private static Step forStoredJob(RequeueRecord record, Facts facts) {
         if (!(facts.answer instanceof Answer.Living(SlurmJob job))) {
-            return facts.answer instanceof Answer.End ? Step.FINISH : Step.WAIT;
+            return facts.answer instanceof Answer.Silence ? Step.WAIT : Step.FINISH;
         }
         if (job.isAllocated() && job.restarts() <= record.restarts()) {
             // A target that has refused the running job may be resuming the stored one. A requeue would kill it.

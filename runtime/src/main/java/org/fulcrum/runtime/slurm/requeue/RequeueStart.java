@@ -2,6 +2,7 @@ package org.fulcrum.runtime.slurm.requeue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
@@ -34,6 +35,13 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
             state.store(state.record());
             if (state.record().isPinned() && !reserveFirstTarget(slurmJob, afterReservation)) {
                 return;
+            }
+            if (state.record().isPinned()) {
+                state.turn()
+                        .secure(
+                                slurmJob,
+                                Set.of(state.record().target()),
+                                Math.ceilDiv(state.ticket().leftSeconds(), 60));
             }
             state.context().reached(SlurmFaultPoint.SLURM_RESERVED);
             writeTicket(slurmJob);

@@ -42,6 +42,8 @@ public final class Requeues implements JobTransport {
     private static final Logger LOG = LoggerFactory.getLogger(Requeues.class);
     private static final JobMoves.Options AFTER_RESTART =
             new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.OTHER);
+    private static final JobMoves.Options OF_DRAIN =
+            new JobMoves.Options(false, false, MoveTiming.DEFAULT, MoveCause.DRAIN);
 
     /** A job keeps the room of its placeholder for this time, if it fails for a passing cause. */
     private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(30);
@@ -59,7 +61,7 @@ public final class Requeues implements JobTransport {
 
     /** Prepares the handovers of a node. */
     public Requeues(JobPorts ports, SlurmPorts slurmPorts, StoredImages images) {
-        cluster = new ClusterFacts(ports.clock(), slurmPorts.slurm());
+        cluster = new ClusterFacts(ports.clock(), slurmPorts.slurm(), slurmPorts.slurm()::settings);
         context = new SlurmContext(ports, slurmPorts, images, cluster);
         rooms = new RoomQueue(context);
     }
@@ -110,7 +112,26 @@ public final class Requeues implements JobTransport {
     }
 
     /** Does the checks for one destination, or for any other node. */
-    private RequeueCheck check(Job job, Optional<String> node, MoveCause cause) throws OperatorException, IOException {
+    private RequeueCheck check(Job job, Optional<String> node, JobMoves.Options options)
+            throws OperatorException, IOException {
+        RequeueCheck check = checkRoute(job, node, options.cause());
+        if (node.equals(Optional.of(Job.STORAGE))) {
+            return requireNextStart(check, node, options);
+        }
+        NextStart next = forecast(check, node, options);
+        check = check.require(next);
+        if (node.isPresent()
+                && !hasPlaceholderOn(job, node.get())
+                && !check.nodesWithRoom(context, next, options.cause() == MoveCause.DRAIN)
+                        .contains(SlurmController.slurmName(node.get()))) {
+            throw check.noRoom(node.get());
+        }
+        return check;
+    }
+
+    /** Checks that the job can leave for a destination, whatever Slurm does afterwards. */
+    private RequeueCheck checkRoute(Job job, Optional<String> node, MoveCause cause)
+            throws OperatorException, IOException {
         RequeueCheck check = check(job, maxAge(cause));
         boolean isToStorage = node.equals(Optional.of(Job.STORAGE));
         if ((isToStorage || check.needsStorage())
@@ -119,23 +140,28 @@ public final class Requeues implements JobTransport {
             throw RequeueCheck.refusal(
                     job, "has started with the proxy of release 0.2, so it cannot be stored before it has moved once");
         }
-        if (isToStorage) {
-            if (check.node().awaitsShutdown()
-                    && context.areLeaving()
-                    && !context.jobs().running().stream().allMatch(Job::isOfSlurm)) {
-                throw new OperatorException(
-                        "not-now", "Slurm shuts the node down after its last job, so the other jobs must leave first");
-            }
-            return check;
-        }
-        check.requireMovable(context.canStore());
-        if (node.isPresent()
-                && !hasPlaceholderOn(job, node.get())
-                && !check.nodesWithRoom(context, cluster.nodes().get(maxAge(cause)), cause == MoveCause.DRAIN)
-                        .contains(SlurmController.slurmName(node.get()))) {
-            throw check.noRoom(node.get());
+        if (!isToStorage) {
+            check.requireMovable(context.canStore());
+        } else if (check.node().awaitsShutdown()
+                && context.areLeaving()
+                && !context.jobs().running().stream().allMatch(Job::isOfSlurm)) {
+            throw new OperatorException(
+                    "not-now", "Slurm shuts the node down after its last job, so the other jobs must leave first");
         }
         return check;
+    }
+
+    private NextStart forecast(RequeueCheck check, Optional<String> node, JobMoves.Options options) throws IOException {
+        return new NextStartCheck(context, check, maxAge(options.cause()))
+                .forecast(node, options.cause(), options.downtime());
+    }
+
+    /** A job that Slurm is about to end has nothing to lose in a requeue. */
+    private RequeueCheck requireNextStart(RequeueCheck check, Optional<String> node, JobMoves.Options options)
+            throws OperatorException, IOException {
+        return check.slurmJob().isPreempted() || options.cause() == MoveCause.OVERDUE
+                ? check
+                : check.require(forecast(check, node, options));
     }
 
     private boolean hasPlaceholderOn(Job job, String node) {
@@ -155,9 +181,10 @@ public final class Requeues implements JobTransport {
             return node -> hasPlaceholderOn(job, node);
         }
         try {
-            RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
-            Set<String> names =
-                    check.nodesWithRoom(context, cluster.nodes().get(ClusterFacts.SHARED_AGE), context.areLeaving());
+            JobMoves.Options options = context.areLeaving() ? OF_DRAIN : AFTER_RESTART;
+            RequeueCheck check = checkRoute(job, Optional.empty(), options.cause());
+            NextStart next = forecast(check, Optional.empty(), options);
+            Set<String> names = check.require(next).nodesWithRoom(context, next, context.areLeaving());
             if (names.isEmpty()) {
                 throw check.noRoom("another node now");
             }
@@ -176,7 +203,7 @@ public final class Requeues implements JobTransport {
                 SlurmAllocation unusedProxy = RequeueCheck.localChecks(context, job);
                 return context.moves().explain(job, node, options);
             }
-            RequeueCheck check = check(job, node, options.cause());
+            RequeueCheck check = check(job, node, options);
             Verdict verdict = examine(check, node, options);
             return options.cause() == MoveCause.ORDER ? times.addTo(verdict, check.routeTo(node)) : verdict;
         } catch (OperatorException | IOException obstacle) {
@@ -204,7 +231,7 @@ public final class Requeues implements JobTransport {
             if (!node.equals(Job.STORAGE) && options.cause() != MoveCause.ORDER) {
                 requireAnotherTry(job);
             }
-            check = check(job, Optional.of(node), options.cause());
+            check = check(job, Optional.of(node), options);
         } catch (OperatorException | IOException obstacle) {
             return new MoveResult.Refused(List.of(blocker(obstacle)));
         }
@@ -274,17 +301,19 @@ public final class Requeues implements JobTransport {
 
     /** Carries out the handover for the node of a further part, which has checked the target. */
     MoveResult lead(Job first, String leavingNode, JobRequest.HandOver request) throws OperatorException {
+        JobMoves.Options options = new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause())
+                .withResets(request.resetsConnections());
         RequeueCheck check;
         try {
             check = check(first, Duration.ZERO);
             if (!request.to().equals(Job.STORAGE)) { // a preemption may have begun since the other node's check
                 check.requireMovable(context.canStore());
             }
+            // The other node has checked all but the job's streams.
+            RequeueCheck unusedCheck = requireNextStart(check, Optional.of(Job.STORAGE), options);
         } catch (OperatorException | IOException obstacle) {
             return new MoveResult.Refused(List.of(blocker(obstacle)));
         }
-        JobMoves.Options options = new JobMoves.Options(false, false, MoveTiming.DEFAULT, request.cause())
-                .withResets(request.resetsConnections());
         Set<Reason> warnings = new CopyOnWriteArraySet<>();
         Verdict verdict = examine(check, Optional.of(Job.STORAGE), options);
         return !verdict.possible()
@@ -403,7 +432,7 @@ public final class Requeues implements JobTransport {
         if (failure instanceof MoveResult.Refused(List<Reason> reasons) && Obstacle.SLURM.causes(reasons.getFirst())) {
             try {
                 requireAnotherTry(job);
-                RequeueCheck check = check(job, Optional.empty(), MoveCause.DRAIN);
+                RequeueCheck check = check(job, Optional.empty(), OF_DRAIN);
                 if (examine(
                                 check,
                                 Optional.empty(),

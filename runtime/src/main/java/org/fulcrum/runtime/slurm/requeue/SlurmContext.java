@@ -1,8 +1,11 @@
 package org.fulcrum.runtime.slurm.requeue;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.FileOpening;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
@@ -63,6 +66,11 @@ record SlurmContext(JobPorts ports, SlurmPorts slurmPorts, StoredImages images, 
     @Override
     public String script(SlurmSettings settings, String slurmId) {
         return local().script(settings, slurmId);
+    }
+
+    @Override
+    public Optional<String> openingObstacle(Job job, List<FileOpening> files) throws IOException {
+        return moves().openingObstacle(job, files);
     }
 
     Tickets tickets() {

@@ -141,11 +141,11 @@ public final class StoredSlurmJobs {
         if (job.showsAdminHold()) {
             return "it " + adminHold(job);
         }
-        return isHeld(job)
-                ? "it is held in Slurm; see `fulcrum resume`"
-                : KeptRooms.has(job)
-                        ? "it keeps its nodes, and continues when they are back"
-                        : "it waits in Slurm's queue: " + job.waitsFor();
+        if (isHeld(job)) {
+            return "it is held in Slurm; see `fulcrum resume`";
+        }
+        return (KeptRooms.has(job) ? "it keeps its nodes, and waits for Slurm: " : "it waits in Slurm's queue: ")
+                + job.waitsFor();
     }
 
     private static String adminHold(SlurmJob job) {
@@ -301,7 +301,7 @@ public final class StoredSlurmJobs {
         boolean unusedReopened = context.tickets().reopen(job.slurmId(), job.parts());
         SlurmJob present = present(job);
         Ticket ticket = Ticket.of(present).orElseThrow(() -> RequeueCheck.refusal(job, "has lost its AdminComment"));
-        boolean isInHandover = present.reservation().equals(BatchProxy.reservationOf(ticket.job()));
+        boolean isInHandover = !before.isOver() && present.reservation().equals(BatchProxy.reservationOf(ticket.job()));
         if (!present.isPending()
                 || !(ticket.state() == Ticket.State.HELD || present.isHeld() && !isInHandover || acceptsChangedFiles)) {
             return;

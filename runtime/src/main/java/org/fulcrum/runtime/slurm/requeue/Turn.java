@@ -68,15 +68,23 @@ final class Turn {
         return "fulcrum-turn-" + job.id();
     }
 
+    /**
+     * Submits the placeholder of a job that has rivals. Must precede all changes to the job, so that a refusal leaves
+     * the job untouched.
+     */
+    void secure(SlurmJob slurmJob, Set<String> excludedNodes, long minutes) throws IOException {
+        if (hasRivals(slurm, slurmJob, true)) {
+            submitPlaceholder(slurmJob, excludedNodes, minutes);
+        }
+    }
+
     /** Must precede the requeue. If Slurm refuses, the job may lose its turn; it is then stored or frozen. */
     void keep(SlurmJob slurmJob, Set<String> excludedNodes, long minutes) {
         try {
             delaySiblings(slurmJob);
-            if (!mayHavePlaceholder && (!slurmJob.demands().licences().isEmpty() || hasRivals(slurm, slurmJob))) {
-                mayHavePlaceholder = true;
-                Placeholder placeholder =
-                        new Placeholder(slurm, name(), slurmJob, minutes, excludedNodes, id -> placeholderId = id);
-                String unusedId = placeholder.submitAsOwner(true);
+            if (!mayHavePlaceholder
+                    && (!slurmJob.demands().licences().isEmpty() || hasRivals(slurm, slurmJob, false))) {
+                submitPlaceholder(slurmJob, excludedNodes, minutes);
             }
         } catch (IOException e) {
             LOG.warn(
@@ -84,15 +92,22 @@ final class Turn {
         }
     }
 
-    private static boolean hasRivals(SlurmController slurm, SlurmJob slurmJob) throws IOException {
-        return !slurmJob.owner().account().isEmpty()
-                && slurm.jobs("--states=PENDING", "--qos=" + slurmJob.owner().qos()).stream()
-                        .anyMatch(other -> other.reason().matches("(QOS|Assoc).*"));
+    private void submitPlaceholder(SlurmJob slurmJob, Set<String> excludedNodes, long minutes) throws IOException {
+        mayHavePlaceholder = true;
+        String unusedId = new Placeholder(slurm, name(), slurmJob, minutes, excludedNodes, id -> placeholderId = id)
+                .submitAsOwner(true);
+    }
+
+    private static boolean hasRivals(SlurmController slurm, SlurmJob slurmJob, boolean countsLicences)
+            throws IOException {
+        return Rivals.arePossible(slurmJob)
+                && Rivals.firstReason(slurmJob, slurm.jobs("--states=PENDING"), countsLicences)
+                        .isPresent();
     }
 
     /** Returns whether other jobs wait for a job's turn in its array, or for its share of a limit. */
     static boolean isContested(SlurmController slurm, SlurmJob slurmJob) throws IOException {
-        return hasRivals(slurm, slurmJob)
+        return hasRivals(slurm, slurmJob, false)
                 || !slurmJob.arrayId().isEmpty()
                         && slurm.jobs("--states=PENDING", "--jobs=" + slurmJob.arrayId()).stream()
                                 .anyMatch(SlurmJob::isThrottled);

@@ -3,7 +3,9 @@ package org.fulcrum.runtime.lifecycle.simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -25,6 +27,9 @@ final class VirtualSlurm implements ModelScheduler.Launcher {
 
     /** Until this time, commands are slow, and some of them time out after they have been carried out. */
     long slowUntil;
+
+    /** The nodes on which the batch script of a job cannot start. */
+    final Set<String> failingNodes = new HashSet<>();
 
     private interface Command<T> {
         T run() throws IOException;
@@ -97,6 +102,10 @@ final class VirtualSlurm implements ModelScheduler.Launcher {
     @Override
     public void launch(SlurmJob job) {
         cluster.time.note("Slurm starts " + job.id() + " on " + job.nodeList());
+        if (failingNodes.contains(job.nodes().getFirst())) {
+            cluster.time.after(100, () -> model.scriptEnded(job.id(), job.restarts(), false));
+            return;
+        }
         UserJob owner = cluster.jobs.values().stream()
                 .filter(found -> found.slurmId.equals(job.id()))
                 .findFirst()

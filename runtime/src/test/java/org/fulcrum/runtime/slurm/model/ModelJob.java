@@ -3,6 +3,7 @@ package org.fulcrum.runtime.slurm.model;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.fulcrum.runtime.slurm.JobStreams;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
 /** The controller's record of a job that needs one CPU on each of its nodes. Times are in seconds since 1970. */
@@ -68,7 +69,8 @@ final class ModelJob {
                 String.join(",", nodes),
                 new SlurmJob.Demands(
                         "all", nodeCount, nodeCount, 0, false, false, false, "", "", String.join(",", excluded)),
-                new SlurmJob.Times(limitMinutes, 0, beginSeconds, startSeconds, endSeconds, preemptSeconds),
+                new SlurmJob.Times(limitMinutes, 0, beginSeconds, startSeconds, endSeconds, preemptSeconds, 0),
+                new JobStreams("/", "", "", ""),
                 reservation,
                 comment);
     }

@@ -28,6 +28,8 @@ class RequeueRulesTest {
     private static final List<String> ANSWERS = List.of(
             "silence",
             "end",
+            "forgotten",
+            "FAILED n1 2",
             "RUNNING n1 0",
             "SUSPENDED n1 0",
             "COMPLETING n1 1",
@@ -50,8 +52,9 @@ class RequeueRulesTest {
         return switch (text) {
             case "silence" -> new Answer.Silence();
             case "end" -> new Answer.End();
+            case "forgotten" -> Answer.of(Optional.empty());
             default ->
-                new Answer.Living(SlurmJob.of(Map.of(
+                Answer.of(Optional.of(SlurmJob.of(Map.of(
                         "State",
                         words.get(0),
                         "NodeList",
@@ -61,7 +64,7 @@ class RequeueRulesTest {
                         "Reason",
                         words.get(3),
                         "admin_comment",
-                        "fulcrum:job=j-a,state=moving")));
+                        "fulcrum:job=j-a,state=moving"))));
         };
     }
 
@@ -84,6 +87,16 @@ class RequeueRulesTest {
         "silence, n2, 31, -1, PAUSE",
         "end, n2, 0, -1, END_JOB",
         "end, n2, 31, 5, END_JOB",
+        "CANCELLED n2 1, n2, 9, 5, END_JOB",
+        "TIMEOUT n2 1, n2, 9, 5, END_JOB",
+        "PREEMPTED n2 1, n2, 9, 5, END_JOB",
+        "FAILED n2 1, n2, 9, 5, REVIVE",
+        "NODE_FAIL n2 1, n2, 9, 5, REVIVE",
+        "FAILED n2 1, n2, 31, 5, PAUSE",
+        "FAILED n1 0, n1, 9, 5, REVIVE",
+        "FAILED n1 1, n1, 9, 5, PAUSE",
+        "DEADLINE - 1, n1, 9, 5, PAUSE",
+        "forgotten, n2, 9, 5, PAUSE",
         "RUNNING n1 0, n2, 0, -1, REQUEUE",
         "RUNNING n1 0, n2, 31, -1, REQUEUE",
         "SUSPENDED n1 0, n2, 0, -1, REQUEUE",
@@ -122,6 +135,8 @@ class RequeueRulesTest {
         "PENDING - 1, 89, WAIT",
         "PENDING - 1, 91, SWITCH_TARGET",
         "RUNNING n2 1, 91, MOVE",
+        "FAILED n2 1, 5, REVIVE",
+        "forgotten, 5, END_JOB",
         "end, 5, END_JOB"
     })
     void frozenJobWaitsForEachOfItsTwoNodesInTurn(String answer, int released, Step step) {
@@ -136,6 +151,8 @@ class RequeueRulesTest {
     @CsvSource({
         "silence, (storage), -1, WAIT",
         "end, (storage), -1, FINISH",
+        "FAILED n2 1, n2, 5, FINISH",
+        "forgotten, (storage), -1, FINISH",
         "RUNNING n1 0, (storage), -1, REQUEUE",
         "COMPLETING n1 1, (storage), -1, WAIT",
         "PENDING - 1, (storage), -1, QUEUE",
@@ -153,6 +170,16 @@ class RequeueRulesTest {
                 step,
                 RequeueRules.next(
                         record(RequeueRecord.Stage.REQUEUING, target), facts(answer, Fate.IS_STORED, 999, released)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"89, WAIT", "91, REVIVE", "-1, REVIVE"})
+    void frozenJobThatFailsOnItsOwnNodeIsRequeuedAtIntervals(int released, Step step) {
+        assertEquals(
+                step,
+                RequeueRules.next(
+                        record(RequeueRecord.Stage.REQUEUING, "n1").paused(true, 1),
+                        facts("FAILED n1 1", Fate.RUNS_HERE, 999, released)));
     }
 
     @Test

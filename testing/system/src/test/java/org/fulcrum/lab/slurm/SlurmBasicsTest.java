@@ -24,6 +24,17 @@ class SlurmBasicsTest extends SlurmSite {
     }
 
     @Test
+    void jobStaysIfSlurmCouldNotOpenItsOutputAgain() throws IOException {
+        String logs = lab.stateDirectory() + "/logs";
+        run("install -d -m 777 " + logs + "/nobody");
+        try (BatchJob job = new BatchJob(lab, "-e " + logs + "/%u/%j", SCRIPT)) {
+            run("mv " + logs + " " + logs + ".old");
+            assertContains(logs + "/nobody does not exist", job.migrate("n2").errors());
+            assertEndsOn("n1", job);
+        }
+    }
+
+    @Test
     void jobThatItsUserStoresGainsNoPriority() throws IOException {
         try (BatchJob job = new BatchJob(lab, "", SCRIPT)) {
 

@@ -1,9 +1,11 @@
 package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.fulcrum.runtime.slurm.JobStreams;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
@@ -32,16 +34,24 @@ public final class SideFiles {
         if (!ticket.flags().contains(Ticket.Flag.TRUNCATES)) {
             return;
         }
-        // A standard error without a name of its own follows the standard output.
-        for (int stream = 0; stream < 2; stream++) {
-            List<String> patterns = slurm.outputPatterns(job.id());
-            String pattern = stream < patterns.size() ? patterns.get(stream) : "";
-            if (stream == 0 && pattern.isEmpty()) {
-                pattern = "slurm-%j.out";
-            }
-            if (!pattern.isEmpty() && !pattern.endsWith(SUFFIX) && !pattern.startsWith("/dev/")) {
-                slurm.update(job, (stream == 0 ? "StdOut=" : "StdErr=") + pattern + SUFFIX);
-            }
+        // A standard error without a name of its own follows the standard output, so it is read after that change.
+        redirect(slurm, job, "StdOut=", JobStreams::outputOrDefault);
+        redirect(slurm, job, "StdErr=", JobStreams::errorOrOutput);
+    }
+
+    private static void redirect(SlurmController slurm, SlurmJob job, String key, Function<JobStreams, String> stream)
+            throws IOException {
+        String name = slurm.job(job.id())
+                .map(SlurmJob::streams)
+                .map(stream)
+                .orElseThrow(() -> new SlurmException("the controller no longer has job " + job.handle()));
+        if (!nameFor(name).equals(name)) {
+            slurm.update(job, key + nameFor(name));
         }
+    }
+
+    /** Returns the name that Slurm must open instead of an output of the job. */
+    public static String nameFor(String name) {
+        return name.endsWith(SUFFIX) || name.startsWith("/dev/") ? name : name + SUFFIX;
     }
 }

@@ -1,0 +1,105 @@
+package org.fulcrum.runtime.slurm.requeue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.move.FileOpening;
+import org.fulcrum.runtime.slurm.JobStreams;
+import org.fulcrum.runtime.slurm.Placeholder;
+import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.requeue.ticket.SideFiles;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
+
+/**
+ * Collects the facts for {@link NextStart}. Asks the controller, and changes nothing.
+ *
+ * @param maxAge applies to the answers about the whole cluster
+ */
+record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge) {
+    /** Assumed time in which a job is stored and requeued. */
+    private static final Duration STORING_TIME = Duration.ofMinutes(10);
+
+    /** From this release on, Slurm creates the missing directories of a job's output. */
+    private static final int RELEASE_WITH_DIRECTORIES = 2302;
+
+    /**
+     * Returns the forecast for a destination, or for any other node.
+     *
+     * @param downtime max time for which the node is down in a reboot; zero outside of reboots
+     */
+    NextStart forecast(Optional<String> destination, MoveCause cause, Duration downtime) throws IOException {
+        NextStart.Plan plan = plan(destination, cause, downtime);
+        SlurmJob job = check.slurmJob();
+        ClusterFacts cluster = context.cluster();
+        SlurmSettings settings = cluster.settings().get(ClusterFacts.SHARED_AGE);
+        long nowMillis = context.clock().epochMillis();
+        // A job keeps its licences in the reservation of a reboot.
+        Optional<String> rival = plan.purpose() != NextStart.Purpose.HOLD && Rivals.arePossible(job)
+                ? Rivals.firstReason(job, cluster.pending().get(maxAge), plan.purpose() != NextStart.Purpose.REBOOT)
+                : Optional.empty();
+        long minutes = Math.ceilDiv(Ticket.secondsUntil(job.times().endSeconds() * 1000, nowMillis), 60);
+        return new NextStart(
+                job,
+                plan,
+                new NextStart.Facts(
+                        nowMillis / 1000,
+                        settings,
+                        cluster.partitions().get(ClusterFacts.SHARED_AGE),
+                        cluster.nodes().get(maxAge),
+                        cluster.reservations().get(maxAge),
+                        check.job().position() == 0
+                                ? context.openingObstacle(check.job(), openings(settings))
+                                : Optional.empty(),
+                        rival,
+                        rival.isEmpty()
+                                ? Optional.empty()
+                                : new Placeholder(context.slurm(), "fulcrum-turn", job, minutes, Set.of(), _ -> {})
+                                        .refusalAsOwner()));
+    }
+
+    private NextStart.Plan plan(Optional<String> destination, MoveCause cause, Duration downtime) {
+        HandoverTimes.Route route = check.routeTo(destination);
+        NextStart.Purpose purpose;
+        if (route != HandoverTimes.Route.TO_STORAGE) {
+            purpose = NextStart.Purpose.MIGRATION;
+        } else if (!downtime.isZero()) {
+            purpose = NextStart.Purpose.REBOOT;
+        } else {
+            purpose = cause == MoveCause.DRAIN ? NextStart.Purpose.STORAGE : NextStart.Purpose.HOLD;
+        }
+        return new NextStart.Plan(
+                purpose,
+                check.node().name(),
+                cause == MoveCause.DRAIN || !downtime.isZero(),
+                destination.filter(name -> !name.equals(Job.STORAGE)).map(SlurmController::slurmName),
+                purpose == NextStart.Purpose.REBOOT
+                        ? downtime
+                        : route == HandoverTimes.Route.DIRECT ? RequeueRules.GRACE : STORING_TIME);
+    }
+
+    private List<FileOpening> openings(SlurmSettings settings) {
+        JobStreams streams = check.slurmJob().streams();
+        FileOpening.Mode writing = settings.release() < RELEASE_WITH_DIRECTORIES
+                ? FileOpening.Mode.WRITE
+                : FileOpening.Mode.WRITE_WITH_DIRECTORIES;
+        List<FileOpening> openings = new ArrayList<>();
+        if (!streams.input().isEmpty()) {
+            openings.add(
+                    new FileOpening(streams.pathOf(streams.input(), check.proxy()::variable), FileOpening.Mode.READ));
+        }
+        for (String name : List.of(streams.outputOrDefault(), streams.errorOrOutput())) {
+            String next = check.keepsOutput() ? name : SideFiles.nameFor(name);
+            openings.add(new FileOpening(streams.pathOf(next, check.proxy()::variable), writing));
+        }
+        // A name such as /dev/stdout means another file in each process.
+        openings.removeIf(opening -> opening.path().matches("/dev/(?!shm/).*"));
+        return openings;
+    }
+}
