@@ -138,6 +138,7 @@ final class DetailsFetcher {
 
     private void askForSlurm(ClusterSnapshot snapshot, long now, long interval) {
         SlurmIndex.askedNode(snapshot, jobs)
+                .filter(node -> !awaitsFirstAnswerBefore(node))
                 .ifPresentOrElse(
                         node -> slurmQuestion.askIfDue(
                                 now,
@@ -149,6 +150,13 @@ final class DetailsFetcher {
                                                 || !latest.takenAt().equals(Instant.EPOCH))
                                         .or(() -> slurm)),
                         () -> slurm = slurm.filter(last -> last.takenAt().toEpochMilli() > now - SLURM_AGE_MILLIS));
+    }
+
+    /** Each node that a console asks polls Slurm for 30 s. So a new console must not choose the fastest node. */
+    private boolean awaitsFirstAnswerBefore(String node) {
+        return jobQuestions.entrySet().stream()
+                .filter(entry -> entry.getKey().compareTo(node) < 0)
+                .anyMatch(entry -> !entry.getValue().hasFailed && !jobs.containsKey(entry.getKey()));
     }
 
     private void askForJobs(ClusterSnapshot snapshot, long now, long interval) {

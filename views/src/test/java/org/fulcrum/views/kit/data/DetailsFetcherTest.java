@@ -19,6 +19,8 @@ import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.ScriptedOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DetailsFetcherTest {
     private final ScriptedOperator operator = new ScriptedOperator();
@@ -51,6 +53,27 @@ class DetailsFetcherTest {
 
         update(1_200, first, Samples.process("n1", 8, "n1"));
         assertEquals(2, operator.jobs.requests.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, slurm n1", "false, slurm n2"})
+    void onlyTheFirstNodeThatCanAnswerIsAskedAboutSlurm(boolean firstAnswers, String expected) {
+        ClusterSnapshot snapshot = new ClusterBuilder()
+                .nodes(Samples.node("n1"), Samples.node("n2"))
+                .build();
+        HomeJobs ofSlurm =
+                new HomeJobs(List.of(), Map.of(), Optional.empty(), new HomeJobs.Traits(true, false, false, false));
+        fetcher.update(snapshot);
+        operator.jobs.answer("list n2", ofSlurm);
+        fetcher.update(snapshot);
+        operator.jobs.answer("list n1", firstAnswers ? ofSlurm : new OperatorException("timeout", "no answer"));
+        fetcher.update(snapshot);
+
+        assertEquals(
+                List.of(expected),
+                operator.jobs.requests.stream()
+                        .filter(request -> request.startsWith("slurm"))
+                        .toList());
     }
 
     private static boolean hasAnswer(ClusterDetails details) {
