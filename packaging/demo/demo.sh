@@ -200,7 +200,7 @@ start_protected_job() {
   install -d -o nobody "$sum_directory"
   cat >"$sum_directory/sum.sh" <<'END'
 mpirun --map-by node --bind-to none --mca mpi_yield_when_idle 1 -n 2 ../mpi/round_trips 16 end >mpi.txt &
-until grep -qx ready mpi.txt; do sleep 0.1; done
+until grep -qsx ready mpi.txt; do sleep 0.1; done
 echo 0 >sum
 for step in $(seq 12); do
   echo $(($(cat sum) + step)) >next && mv next sum
