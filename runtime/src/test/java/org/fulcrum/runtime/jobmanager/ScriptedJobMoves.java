@@ -23,7 +23,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
-import org.fulcrum.runtime.job.move.FileOpening;
+import org.fulcrum.runtime.job.examination.FileOpening;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobInspection;

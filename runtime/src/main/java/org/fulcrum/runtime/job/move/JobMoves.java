@@ -18,6 +18,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.ResetRules;
+import org.fulcrum.runtime.job.examination.FileOpening;
 import org.fulcrum.runtime.job.scratch.ReturnState;
 
 /**

@@ -8,12 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.move.FileOpening;
+import org.fulcrum.runtime.job.examination.FileOpening;
 import org.fulcrum.runtime.slurm.JobStreams;
 import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
+import org.fulcrum.runtime.slurm.requeue.forecast.HandoverTimes;
+import org.fulcrum.runtime.slurm.requeue.forecast.NextStart;
+import org.fulcrum.runtime.slurm.requeue.forecast.Rivals;
 import org.fulcrum.runtime.slurm.requeue.ticket.SideFiles;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 

@@ -24,6 +24,8 @@ import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.slurm.requeue.forecast.HandoverTimes;
+import org.fulcrum.runtime.slurm.requeue.forecast.NextStart;
 import org.fulcrum.runtime.slurm.requeue.ticket.SideFiles;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.move.FileOpening;
+import org.fulcrum.runtime.job.examination.FileOpening;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;

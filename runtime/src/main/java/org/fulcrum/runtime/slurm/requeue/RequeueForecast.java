@@ -14,7 +14,7 @@ import org.fulcrum.runtime.api.readiness.Prospect;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
-import org.fulcrum.runtime.job.move.FileOpening;
+import org.fulcrum.runtime.job.examination.FileOpening;
 import org.fulcrum.runtime.job.network.PartMounts;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.SlurmRules;
@@ -25,6 +25,7 @@ import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.HandoverWarnings;
 import org.fulcrum.runtime.slurm.allocation.NetworkChoice;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.slurm.requeue.forecast.NextStart;
 import org.fulcrum.runtime.work.NodeClock;
 
 /**

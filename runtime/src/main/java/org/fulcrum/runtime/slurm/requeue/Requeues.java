@@ -33,6 +33,8 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.slurm.requeue.forecast.HandoverTimes;
+import org.fulcrum.runtime.slurm.requeue.forecast.NextStart;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.requeue.forecast.Rivals;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.fulcrum.runtime.work.NodeClock;
 import org.slf4j.Logger;

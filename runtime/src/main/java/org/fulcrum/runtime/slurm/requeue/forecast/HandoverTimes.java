@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.forecast;
 
 import java.util.EnumMap;
 import java.util.Map;
@@ -6,12 +6,12 @@ import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Verdict;
 
 /** Estimates the time that Slurm's requeue adds to a migration, from this node's earlier handovers. Thread-safe. */
-final class HandoverTimes {
+public final class HandoverTimes {
     /** Weight of the latest handover. */
     private static final double WEIGHT = 0.5;
 
     /** The ways of a job, each with the delays that are assumed before the first handover. */
-    enum Route {
+    public enum Route {
         DIRECT(3_000, 0),
         THROUGH_STORAGE(5_000, 4_000),
         TO_STORAGE(1_500, 0);
@@ -30,7 +30,7 @@ final class HandoverTimes {
     private final Map<Route, Delays> learned = new EnumMap<>(Route.class);
 
     /** Returns the verdict about the job's processes, with the delays of a handover. */
-    synchronized Verdict addTo(Verdict ofProcesses, Route route) {
+    public synchronized Verdict addTo(Verdict ofProcesses, Route route) {
         Delays delays = learned.getOrDefault(route, new Delays(route.totalMillis, route.pauseMillis));
         return new Verdict(
                 ofProcesses.possible(),
@@ -41,7 +41,7 @@ final class HandoverTimes {
     }
 
     /** Compares a finished handover with the verdict about its processes. */
-    synchronized void learn(Verdict ofProcesses, Route route, MoveCost cost) {
+    public synchronized void learn(Verdict ofProcesses, Route route, MoveCost cost) {
         learned.merge(
                 route,
                 new Delays(

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.move;
+package org.fulcrum.runtime.job.examination;
 
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.junit.jupiter.api.Assertions.assertEquals;

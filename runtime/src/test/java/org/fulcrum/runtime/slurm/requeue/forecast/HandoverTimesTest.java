@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.forecast;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

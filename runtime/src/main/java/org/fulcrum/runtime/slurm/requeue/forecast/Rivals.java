@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.forecast;
 
 import java.util.List;
 import java.util.Optional;
@@ -8,16 +8,16 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
 /** Finds the pending jobs that could start with the licences, or the share of a limit, that a requeue frees. */
-final class Rivals {
+public final class Rivals {
     private Rivals() {}
 
     /** Returns false if a job has neither licences nor limits, so that the queue need not be read. */
-    static boolean arePossible(SlurmJob job) {
+    public static boolean arePossible(SlurmJob job) {
         return !job.owner().account().isEmpty() || !job.demands().licences().isEmpty();
     }
 
     /** Returns the reason for which one of the rivals waits, such as {@code QOSMaxJobsPerUserLimit}. */
-    static Optional<String> firstReason(SlurmJob job, List<SlurmJob> pending, boolean countsLicences) {
+    public static Optional<String> firstReason(SlurmJob job, List<SlurmJob> pending, boolean countsLicences) {
         return pending.stream()
                 .filter(other -> other.isPending() && !other.id().equals(job.id()))
                 .filter(other -> sharesLimit(job, other) || countsLicences && sharesLicence(job, other))

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.move;
+package org.fulcrum.runtime.job.examination;
 
 import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm.requeue.forecast;
 
 import java.time.Duration;
 import java.util.List;
@@ -18,12 +18,12 @@ import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
  * Decides whether Slurm will start a running job again as soon as the job has room, if the job is requeued now. Does no
  * I/O. docs/engineers/requeue-risks.md lists all causes.
  */
-record NextStart(SlurmJob job, Plan plan, Facts facts) {
+public record NextStart(SlurmJob job, Plan plan, Facts facts) {
     /** Slurm plans a job without a time limit for one year. */
     private static final long UNLIMITED_SECONDS = Duration.ofDays(365).toSeconds();
 
     /** Why the job is requeued. */
-    enum Purpose {
+    public enum Purpose {
         /** The job must continue at once on another node. */
         MIGRATION,
         /** The job is stored, and must continue when its node is back. */
@@ -42,16 +42,16 @@ record NextStart(SlurmJob job, Plan plan, Facts facts) {
      * @param target the node that replaces it; empty for any node
      * @param pause max time until the job can start again
      */
-    record Plan(Purpose purpose, String node, boolean closesNode, Optional<String> target, Duration pause) {}
+    public record Plan(Purpose purpose, String node, boolean closesNode, Optional<String> target, Duration pause) {}
 
     /**
      * The state of the cluster.
      *
      * @param streamObstacle why the job's user cannot open one of its standard streams by name
      * @param rivalReason the reason for which one of the job's {@link Rivals} waits
-     * @param placeholderRefusal why Slurm would refuse the placeholder that keeps the job's {@link Turn}
+     * @param placeholderRefusal why Slurm would refuse the placeholder that keeps the job's turn
      */
-    record Facts(
+    public record Facts(
             long nowSeconds,
             SlurmSettings settings,
             List<SlurmPartition> partitions,
@@ -62,7 +62,7 @@ record NextStart(SlurmJob job, Plan plan, Facts facts) {
             Optional<String> placeholderRefusal) {}
 
     /** Returns the blockers and warnings. Each text continues a sentence about the job, and ends with a remedy. */
-    List<Reason> findings() {
+    public List<Reason> findings() {
         Stream<Reason> harms =
                 Stream.of(closedStream(), deadline(), droppedLicences()).flatMap(Optional::stream);
         Stream<Reason> delays = Stream.of(hold(), partition(), reservation(), turn())
@@ -154,7 +154,7 @@ record NextStart(SlurmJob job, Plan plan, Facts facts) {
     }
 
     /** Returns the name of a reservation that keeps the job off a node. A pending job's limit has whole minutes. */
-    Optional<String> conflictOn(String node) {
+    public Optional<String> conflictOn(String node) {
         long presentEnd = job.times().endSeconds();
         long leftSeconds = Ticket.secondsUntil(presentEnd * 1000, facts.nowSeconds * 1000);
         long nextEnd = startSeconds() + (presentEnd == 0 ? UNLIMITED_SECONDS : 60 * Math.ceilDiv(leftSeconds, 60));
