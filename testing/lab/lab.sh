@@ -2,7 +2,7 @@
 # A virtual cluster on one machine. Each node has its own network, host name, mounts (/tmp, /dev/shm, /run/fulcrum),
 # process numbers and clock. The nodes can reach each other only through their network addresses.
 #
-#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--slurm] [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | off NODE | on NODE [--no-wait] | status [--json] | down
+#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--slurm[=RELEASE] [--no-accounting]] [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | off NODE | on NODE [--no-wait] | status [--json] | down
 #
 # The namespaces exist as long as the processes that hold them. Nothing is mounted or linked outside of these
 # namespaces. When these holders are dead, only the control groups of nodes and guests, the file of --swap and the
@@ -117,7 +117,7 @@ TEXT
 }
 
 up() {
-  local nodes=3 number owner='' debian='' slurm=''
+  local nodes=3 number owner='' debian='' slurm='' release='' accounting=yes
   while [ $# -gt 0 ]; do
     case $1 in
       --nodes) nodes=${2:-} && shift 2 || usage 2 ;;
@@ -125,6 +125,8 @@ up() {
       --vm) machines+=("${2:-}") && shift 2 || usage 2 ;;
       --debian) debian=yes && shift ;;
       --slurm) slurm=yes && shift ;;
+      --slurm=?*) slurm=yes release=${1#*=} && shift ;;
+      --no-accounting) accounting='' && shift ;;
       --cpus) cpus=${2:-} && shift 2 || usage 2 ;;
       --memory) memory=${2:-} && shift 2 || usage 2 ;;
       --swap) swap=${2:-} && shift 2 || usage 2 ;;
@@ -154,6 +156,7 @@ up() {
   [ -z "$debian" ] || [ -z "$cpus$memory${machines[*]}" ] || die 2 '--debian cannot be combined with --cpus, --memory or --vm'
   [ -z "$slurm" ] || [ -z "$debian$cpus$memory${machines[*]}" ] ||
     die 2 '--slurm cannot be combined with --debian, --cpus, --memory or --vm'
+  [ -n "$slurm$accounting" ] || die 2 '--no-accounting requires --slurm'
   if is_up; then die 1 "lab '$lab' is already running; end it with ./fulcrum lab down"; fi
   sweep
   rm -rf "${logs:?}/$lab"
@@ -168,7 +171,7 @@ up() {
       die 1 "cannot prepare the virtual machine: $(tail -n 1 "$state/lab.log")"
   fi
   [ -z "$debian" ] || "$here/debian-root.sh" >"$state/debian-root"
-  [ -z "$slurm" ] || prepare_slurm
+  [ -z "$slurm" ] || prepare_slurm "${release:-${FULCRUM_LAB_SLURM:-}}" "$accounting"
   copy_programs
   start_power_switch
   if starts_runtimes; then make_keys; fi
@@ -190,7 +193,7 @@ remove_failed_lab() {
   say "lab '$lab' did not start; removing it"
   rm -rf "${logs:?}/$lab"
   mkdir -p "$logs/$lab"
-  (cd "$state" && cp --parents lab.log ./*/runtime.log "$logs/$lab") 2>/dev/null || true
+  (cd "$state" && cp --parents lab.log ./*/{runtime,slurm*}.log "$logs/$lab") 2>/dev/null || true
   say "its logs are in $logs/$lab"
   sweep
 }

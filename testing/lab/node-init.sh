@@ -32,7 +32,10 @@ if [ -e "$slurm/environment" ]; then
   private_directory "$slurm/spool" mode=755
   munged --force --key-file "$slurm/munge.key" --socket /run/fulcrum/munge.socket --pid-file /tmp/munge.pid \
     --log-file "$state/munge.log" --seed-file /tmp/munge.seed
-  [ "$node" != "$(cat "$slurm/controller")" ] || slurmctld -L "$state/slurmctld.log"
+  if [ "$node" = "$(cat "$slurm/controller")" ]; then
+    [ ! -e "$slurm/slurm-accounting.sh" ] || "$slurm/slurm-accounting.sh" "$state/database" >>"$state/slurm-accounting.log" 2>&1
+    slurmctld -L "$state/slurmctld.log"
+  fi
   (
     if [ -e /sys/fs/cgroup/cgroup.controllers ]; then # as systemd starts a service
       mkdir -p "/sys/fs/cgroup/system.slice/${node}_slurmd"

@@ -34,10 +34,10 @@ prepare_slurm_groups() {
   fi
 }
 
-prepare_slurm() {
+prepare_slurm() { # RELEASE ACCOUNTING
   local root libraries directory=$state/slurm last memory_mib
   one_lab_at_a_time require_room_for_slurm
-  root=$("$here/slurm-root.sh" 2>>"$state/lab.log") || die 1 "cannot get Slurm: $(tail -n 1 "$state/lab.log")"
+  root=$("$here/slurm-root.sh" "$1" 2>>"$state/lab.log") || die 1 "cannot get Slurm: $(tail -n 1 "$state/lab.log")"
   libraries=$root/usr/lib/x86_64-linux-gnu
   last=$(node_names | tail -n 1)
   echo "$last" >"$directory/controller"
@@ -53,7 +53,7 @@ prepare_slurm() {
 [ ! -x $state/bin/fulcrum-slurm ] || $state/bin/fulcrum-slurm || true
 TEXT
   cat >"$directory/slurm.conf" <<TEXT
-ClusterName=lab
+ClusterName=site
 SlurmctldHost=$last
 AuthInfo=socket=/run/fulcrum/munge.socket
 CommunicationParameters=NoInAddrAny,NoCtldInAddrAny
@@ -74,18 +74,45 @@ JobSubmitPlugins=lua
 JobFileAppend=1
 Prolog=$directory/prolog
 RebootProgram=$state/bin/lab-shutdown
-NodeName=n[1-${last#n}] $(LD_LIBRARY_PATH=$libraries/slurm-wlm "$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=$memory_mib
+NodeName=n[1-${last#n}] $("$root/bin/slurmd" -C | grep -o 'CPUs=.*ThreadsPerCore=[0-9]*') RealMemory=$memory_mib
 PartitionName=all Nodes=ALL Default=YES
+PartitionName=short Nodes=ALL MaxTime=60
 TEXT
-  cat >"$directory/environment" <<TEXT
-export SLURM_CONF=$directory/slurm.conf PATH=$root/bin:\$PATH
-export LD_LIBRARY_PATH=$libraries:$libraries/slurm-wlm\${LD_LIBRARY_PATH:+:\$LD_LIBRARY_PATH}
+  [ -z "$2" ] || prepare_accounting "$root" "$last"
+  echo "export SLURM_CONF=$directory/slurm.conf PATH=$root/bin:\$PATH" >"$directory/environment"
+}
+
+# Configures slurmdbd and multifactor priorities. slurm-accounting.sh starts the daemons.
+prepare_accounting() { # ROOT CONTROLLER
+  local directory=$state/slurm
+  install -m 600 /dev/stdin "$directory/slurmdbd.conf" <<TEXT
+AuthInfo=socket=/run/fulcrum/munge.socket
+DbdHost=$2
+SlurmUser=root
+PidFile=/run/fulcrum/slurmdbd.pid
+PluginDir=$1/usr/lib/x86_64-linux-gnu/slurm-wlm
+LogFile=$state/$2/slurmdbd.log
+StorageType=accounting_storage/mysql
+StorageHost=127.0.0.1
+StoragePort=3307
+StorageUser=root
 TEXT
+  cat >>"$directory/slurm.conf" <<TEXT
+AccountingStorageType=accounting_storage/slurmdbd
+AccountingStorageHost=$2
+AccountingStoragePass=/run/fulcrum/munge.socket
+AccountingStorageEnforce=associations,limits,qos,safe
+PriorityType=priority/multifactor
+PriorityWeightAge=1000
+PriorityWeightFairshare=10000
+PriorityWeightQOS=1000
+TEXT
+  cp "$here/slurm-accounting.sh" "$state/slurm/"
 }
 
 # A node that has not registered since its boot is unknown, down or not responding.
 slurm_has() { # NODE
-  [[ $(enter "$1" sinfo --noheader --nodes "$1" --format %t 2>/dev/null) =~ ^(idle|mix|alloc|drain|drng|comp|resv)$ ]]
+  [[ $(enter "$1" sinfo --noheader --nodes "$1" --partition all --format %t 2>/dev/null) =~ ^(idle|mix|alloc|drain|drng|comp|resv)$ ]]
 }
 
 await_slurm() { # NODE
