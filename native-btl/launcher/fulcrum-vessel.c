@@ -204,8 +204,10 @@ int main(int argc, char **argv)
     printf("user %d\n", getpid());
     fflush(stdout);
     await_line();
-    if (unshare(CLONE_NEWPID | CLONE_NEWTIME | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS | CLONE_NEWCGROUP) != 0)
+    if (unshare(CLONE_NEWPID | CLONE_NEWTIME | CLONE_NEWIPC | CLONE_NEWUTS | CLONE_NEWCGROUP) != 0)
         fail("new namespaces");
+    if (unshare(CLONE_NEWNET) != 0)
+        fail("new network namespace"); /* KernelProbe.java searches this text */
     shift_clocks(&o);
     enter_empty_root(root);
     pid_t init = fork();

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "job_state.h"
+#include "warning.h"
 
 enum { POLL_MILLIS = 500, DELAY_MILLIS = 2000 };
 
@@ -29,7 +30,7 @@ static bool starts_with(const char *text, const char *start)
 static bool suits_step(const char *variable)
 {
 	static const char *const needed[] = {"SLURM_CONF=", "SLURM_CONF_SERVER=", "SLURM_JOB_ID=", "SLURM_WORKING_CLUSTER=",
-					     "SLURM_STEPMGR="};
+					     "SLURM_STEPMGR=", "SLURM_RESTART_COUNT="};
 
 	for (size_t i = 0; i < sizeof(needed) / sizeof(*needed); i++)
 		if (starts_with(variable, needed[i]))
@@ -126,7 +127,8 @@ static __attribute__((noreturn)) void hold(const sigset_t *all, const char *job,
 		}
 		if (poll(sources, 2, owes_signal ? DELAY_MILLIS : is_missing ? POLL_MILLIS : -1) <= 0)
 			continue;
-		if (sources[0].revents != 0 && read(sources[0].fd, &info, sizeof(info)) > 0) {
+		if (sources[0].revents != 0 && read(sources[0].fd, &info, sizeof(info)) > 0 &&
+		    !warning_is_repeated((int)info.ssi_signo, getenv("SLURM_RESTART_COUNT") != NULL)) {
 			is_ending |= info.ssi_signo == SIGTERM;
 			owes_signal |= info.ssi_signo == SIGTERM && !is_first;
 			/* A requeue sends these two, while the first part may still run. */

@@ -57,6 +57,11 @@ bool job_state_delays_signal(void)
 	return json_true(ask("{\"verb\":\"slurm-task-signal\"}\n") ?: "", "\"delays\"");
 }
 
+bool job_state_was_warned(void)
+{
+	return json_true(ask("{\"verb\":\"slurm-warned\"}\n") ?: "", "\"warned\"");
+}
+
 int job_state_open_status(void)
 {
 	const char *path = json_field(ask("{\"verb\":\"slurm-status-file\"}\n") ?: "", "\"path\"");

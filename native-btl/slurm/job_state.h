@@ -20,6 +20,9 @@ struct job_state job_state_ask(const char *id);
 /* For a holder after SIGTERM: returns whether the node may still store the job, so that its tasks must not get the signal yet. */
 bool job_state_delays_signal(void);
 
+/* Returns whether the caller's job still runs in Slurm, and has got the signal of --signal before its last requeue. */
+bool job_state_was_warned(void);
+
 /* Opens the file into which the keeper of the caller's job will write its status. Returns -1 if there is none. */
 int job_state_open_status(void);
 

@@ -23,6 +23,7 @@
 #include "output.h"
 #include "script.h"
 #include "ticket.h"
+#include "warning.h"
 #include "witness.h"
 
 /* The proxy passes the cause of its wait through execve(2): "start", "restart" or "move". */
@@ -129,6 +130,8 @@ static void pass_on_signal(int signals, pid_t script)
 	int number = (int)info.ssi_signo;
 	bool to_group = witness_has_signal(number);
 
+	if (warning_is_repeated(number, getenv(AWAITED_JOB) != NULL && (script == 0 || !is_leaving(script))))
+		return;
 	/* The question to the node can take long, and the script may begin to leave meanwhile. */
 	if (number == SIGTERM && (script == 0 || is_leaving(script) || ticket_job_is_aborted() || is_leaving(script)))
 		end_like(W_EXITCODE(0, SIGTERM));

@@ -30,6 +30,9 @@ if [ -e "$slurm/environment" ]; then
   # shellcheck source=/dev/null
   source "$slurm/environment"
   private_directory "$slurm/spool" mode=755
+  # After `sbatch --export=ALL,…`, Slurm 26.05 logs in as the job's user to read that user's environment.
+  sed -E '/^nobody:/ s,[^:]*$,/bin/sh,' /etc/passwd >"$state/passwd"
+  mount --bind "$state/passwd" /etc/passwd
   munged --force --key-file "$slurm/munge.key" --socket /run/fulcrum/munge.socket --pid-file /tmp/munge.pid \
     --log-file "$state/munge.log" --seed-file /tmp/munge.seed
   if [ "$node" = "$(cat "$slurm/controller")" ]; then

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.api;
 
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.fulcrum.runtime.api.unit.ByteSize;
 
 /**
@@ -17,6 +19,21 @@ public record MoveCost(String from, String to, long bytes, double totalMillis, d
 
     /** The destination of a checkpoint, after which the job continues at its home. */
     public static final String CHECKPOINT = "(checkpoint)";
+
+    private static final Pattern DESCRIBED = Pattern.compile(
+            "(?:moved from [^;]*?, frozen|is stored, and has left [^;]*?,|(has resumed on) [^;]*?,) (\\d{1,12}) ms");
+
+    /** The time for which a job was paused by a migration or its hibernation, or the time of its resume. */
+    public record Pause(long millis, boolean isOfResume) {}
+
+    /** Reads the text of {@link #describe} in an event. Returns empty for any other text, and for a checkpoint. */
+    public static Optional<Pause> pauseIn(String text) {
+        return DESCRIBED
+                .matcher(text)
+                .results()
+                .findFirst()
+                .map(found -> new Pause(Long.parseLong(found.group(2)), found.group(1) != null));
+    }
 
     /** Returns the move as the rest of a sentence about the process or the job. */
     public String describe() {

@@ -130,9 +130,9 @@ public record Job(
         return hasPeers() ? parts.get(position()).name() : "";
     }
 
-    /** Returns the id for messages, such as {@code j-abc} or {@code j-abc (slurm/12)}. */
+    /** Returns the id for messages, such as {@code j-abc} or {@code slurm/12 (j-abc)}. */
     public String label() {
-        return isOfSlurm() ? shownId() + " (" + SLURM_PREFIX + slurmId + ")" : shownId();
+        return isOfSlurm() ? SLURM_PREFIX + slurmId + " (" + shownId() + ")" : shownId();
     }
 
     /** Returns the name of a job for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */

@@ -93,7 +93,8 @@ final class DrainRequests {
                 ports.self(),
                 drain.plan(
                         rebootOrder.isEmpty() ? order : order.keeping(jobs.downtime()),
-                        JobTargets.RebootTurn.of(ports.self(), rebootOrder)),
+                        JobTargets.RebootTurn.of(ports.self(), rebootOrder),
+                        slurm.stored()::handleOf),
                 lines(lasting),
                 lasting,
                 jobs.endSecondsBySubject(),

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleBiFunction;
+import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
@@ -160,10 +161,7 @@ final class JobDrain {
         }
         Job job = status.runningJob();
         if (!areLeaving) {
-            return new NodeNeed(
-                    NodeNeed.Kind.JOB,
-                    id,
-                    (job.isOfSlurm() ? "is Slurm job " + job.slurmId() + ", and " : "") + "has its home on this node");
+            return new NodeNeed(NodeNeed.Kind.JOB, id, "has its home on this node");
         }
         return waitOf(job)
                 .map(text -> new NodeNeed(NodeNeed.Kind.JOB, id, text, true))
@@ -185,7 +183,7 @@ final class JobDrain {
         if (!Obstacle.STREAM.causes(warning)) {
             warnings.add(
                     warnings.size() < MAX_WARNINGS
-                            ? "job " + job.shownId() + ": " + warning.text()
+                            ? "job " + job.label() + ": " + warning.text()
                             : "more jobs have warnings; see `fulcrum events`");
         }
     }
@@ -210,7 +208,7 @@ final class JobDrain {
                                 || lastingBlocker(job, Optional.of(Job.STORAGE), options)
                                         .isPresent())
                         .filter(_ -> ports.jobs().running().contains(job))
-                        .map(reason -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), reason.text()).shownAs(job.shownId()))
+                        .map(reason -> new NodeNeed(NodeNeed.Kind.JOB, job.id(), reason.text()).shownAs(job.label()))
                         .stream())
                 .findFirst();
         staying.ifPresent(need -> lastStayingJob = need.subject());
@@ -223,7 +221,7 @@ final class JobDrain {
                 .findFirst();
     }
 
-    List<JobDrainPlan.Step> plan(JobDrainOrder order, JobTargets.RebootTurn turn) {
+    List<JobDrainPlan.Step> plan(JobDrainOrder order, JobTargets.RebootTurn turn, UnaryOperator<String> slurmHandles) {
         JobTargets choice = mover.targets().preview(turn);
         List<JobDrainPlan.Step> steps = new ArrayList<>();
         ToDoubleBiFunction<Job, Verdict> millis = mover.times().estimate();
@@ -244,7 +242,7 @@ final class JobDrain {
             steps.add(new JobDrainPlan.Step(
                     job.id(),
                     job.shownId(),
-                    Job.title(job.slurmId(), job.name()),
+                    Job.title(job.isOfSlurm() ? slurmHandles.apply(job.slurmId()) : "", job.name()),
                     job.user(),
                     job.command(),
                     verdict.possible() ? preview.target() : null,

@@ -127,7 +127,7 @@ public final class StoreWatch {
 
     /** Returns the stored jobs of the latest listing, if this node is the first one. Does not wait. */
     List<StoreEntry> forConsoles() {
-        return forConsoles;
+        return forConsoles.stream().filter(entry -> !entry.isCancelled()).toList();
     }
 
     /** Returns the protected jobs of absent nodes that a reader may see, if this node is the first one. */
@@ -223,7 +223,9 @@ public final class StoreWatch {
                 .sorted(Comparator.comparingLong(StoredJobs::storedMillis))
                 .toList();
         latest = new Listing(
-                stored.stream().collect(Collectors.toMap(StoreEntry::jobId, StoredJobs::storedMillis, Math::min)),
+                stored.stream()
+                        .filter(entry -> !entry.isCancelled())
+                        .collect(Collectors.toMap(StoreEntry::jobId, StoredJobs::storedMillis, Math::min)),
                 clock.nanos());
         forConsoles = isFirst ? stored : List.of();
         restarts = isFirst ? restartsIn(entries) : List.of();
@@ -238,7 +240,7 @@ public final class StoreWatch {
                             "job {} of user {} has been stored for more than 30 days; resume it, or end it with `fulcrum kill`",
                             entry.jobId(),
                             entry.user().uid()));
-            slurm.observe(StoredJobs.slurmJobs(stored));
+            slurm.observe(stored);
             if (clock.nanos() - sweptNanos >= SWEEP.toNanos()) {
                 sweptNanos = clock.nanos();
                 ports.moves().checkpoints().removeRolledBackFiles();

@@ -6,6 +6,8 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGQUIT;
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +30,7 @@ import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.slurm.node.AwayUsage;
+import org.fulcrum.runtime.slurm.requeue.Adoptions;
 import org.fulcrum.runtime.slurm.requeue.StoredSlurmJobs;
 
 /**
@@ -85,7 +88,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                 .toList();
     }
 
-    static List<Job> slurmJobs(List<StoreEntry> entries) {
+    private static List<Job> slurmJobs(List<StoreEntry> entries) {
         return entries.stream()
                 .filter(StoreEntry::isJob)
                 .flatMap(entry -> entry.label().stream())
@@ -102,15 +105,22 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                         entry.jobId(), "", "", uid, userNames.apply(uid), entry.changedMillis(), 0, 0, 0, 0, ""));
         ImageLease lease = entry.lease().orElseThrow();
         boolean isInDoubt = lease.stage() == ImageLease.Stage.RESUMED && !present.contains(lease.node());
+        boolean isCancelled = entry.isCancelled() && !isInDoubt;
         JobRow.Stored image = new JobRow.Stored(
                 JobListing.time(storedMillis(entry)),
                 entry.label().map(StoredJob::node).orElse(""),
                 entry.label().map(StoredJob::wholeFileBytes).orElse(0L),
-                entry.label().filter(StoredJob::resumesAutomatically).isPresent(),
+                entry.label().filter(StoredJob::resumesAutomatically).isPresent() && !isCancelled,
                 isInDoubt || present.contains(lease.node()) ? lease.node() : "");
         String detail;
         if (isInDoubt) {
             detail = lease.node() + " may have resumed it, and does not answer";
+        } else if (isCancelled) {
+            detail = "it was cancelled in Slurm; until "
+                    + Instant.ofEpochMilli(entry.changedMillis())
+                            .plus(StoreEntry.CANCELLED_AGE)
+                            .truncatedTo(ChronoUnit.SECONDS)
+                    + ", " + Adoptions.advice(job);
         } else if (entry.label().isEmpty()) {
             detail = "it cannot resume, because " + entry.problem();
         } else {
@@ -126,7 +136,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
         return new JobRow(
                 job.id(),
                 JobListing.name(job, view),
-                isInDoubt ? JobRow.IN_DOUBT : JobRow.STORED,
+                isInDoubt ? JobRow.IN_DOUBT : isCancelled ? JobRow.ENDED : JobRow.STORED,
                 "",
                 job.user(),
                 uid,
@@ -135,8 +145,8 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                 0,
                 List.of(),
                 JobListing.time(job.startedMillis()),
-                null,
-                null,
+                isCancelled ? JobListing.time(entry.changedMillis()) : null,
+                isCancelled ? 128 + SIGTERM : null,
                 detail,
                 List.of(),
                 job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), AwayUsage.NONE) : null,
@@ -166,6 +176,12 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
 
     MoveResult resume(JobRequest.Resume request, Caller caller) throws OperatorException {
         StoreEntry entry = images.controlledEntry(request.job(), caller);
+        if (entry.isCancelled()) {
+            throw new OperatorException(
+                    "not-stored",
+                    "job " + request.job() + " was cancelled in Slurm; "
+                            + Adoptions.advice(entry.label().orElseThrow().job()));
+        }
         Optional<StoredJob> ofSlurm = entry.label().filter(label -> label.job().isOfSlurm());
         if (ofSlurm.isPresent()) {
             if (!request.to().equals(JobMover.BEST)) {

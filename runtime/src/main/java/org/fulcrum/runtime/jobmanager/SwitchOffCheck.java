@@ -50,7 +50,7 @@ record SwitchOffCheck(
         return needs.stream()
                 .map(need -> Optional.ofNullable(moving.get(need.subject()))
                         .or(() -> registry.entry(need.subject()).map(JobEntry::job))
-                        .map(job -> need.shownAs(job.shownId()))
+                        .map(job -> need.shownAs(job.label()))
                         .orElse(need))
                 .toList();
     }

@@ -15,6 +15,12 @@ public enum KernelFeature {
      */
     NAMESPACES(
             "namespaces", "5.9", Need.REQUIRED, "needed to give guests the process ids and clocks of their home node"),
+    /** Network namespaces, which hardened sites forbid with the sysctl {@code user.max_net_namespaces}. */
+    NETWORK_NAMESPACES(
+            "network-namespaces",
+            "3.8",
+            Need.ALL_GUESTS,
+            "without them, the node accepts jobs, but neither guests nor job networks"),
     /**
      * The flag SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV: after a notification was read, only fatal signals interrupt the
      * call.
@@ -51,6 +57,8 @@ public enum KernelFeature {
         /** The node does not start. */
         REQUIRED,
 
+        /** The node accepts no guests. */
+        ALL_GUESTS,
         /** The node accepts only guests that do not use the feature. */
         SOME_GUESTS,
         /** Some operations take longer. */

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.reboot;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -18,6 +20,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.linux.sys.DurableFiles;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.member.config.ConfiguredCommand;
@@ -211,9 +214,32 @@ final class RebootHost {
         }
     }
 
+    /** A configless slurmd starts after this daemon, and Slurm's commands fail until then. */
+    private Path slurmMark() {
+        return config.get().stateDirectory().resolve("awaits-slurmd");
+    }
+
+    private void markSlurm(boolean isAwaited) {
+        try {
+            if (isAwaited) {
+                DurableFiles.force(Files.writeString(slurmMark(), ""));
+            } else {
+                Files.deleteIfExists(slurmMark());
+            }
+        } catch (IOException e) {
+            LOG.warn(LogEvent.FILE_ERROR, "cannot change {}: {}", slurmMark(), Failures.describe(e));
+        }
+    }
+
     private String notReady() {
-        if (!slurm.isPresent()
-                || slurm.node().filter(SlurmNode::responds).isPresent() && SlurmController.hasLocalDaemon()) {
+        if (!slurm.isPresent()) {
+            if (!Files.exists(slurmMark()) || SlurmController.hasLocalDaemon() && !slurm.mayBecomePresent()) {
+                return "";
+            }
+            slurm.refreshSoon();
+            return "its slurmd has not started";
+        }
+        if (slurm.node().filter(SlurmNode::responds).isPresent() && SlurmController.hasLocalDaemon()) {
             return "";
         }
         slurm.refreshSoon();
@@ -246,6 +272,7 @@ final class RebootHost {
     private void runCommand(NodeConfig.RebootRules rules) {
         LOG.info(LogEvent.REBOOT_STEP, "running reboot.command");
         removeReservation();
+        markSlurm(slurm.isPresent() || SlurmController.hasLocalDaemon());
         beforeFarewell.run();
         LockSupport.parkNanos(NOTICE_NANOS);
         membership.setAbsent(true);
@@ -266,6 +293,7 @@ final class RebootHost {
         NodeConfig.RebootRules rules = config.get().reboot();
         if (check == Probe.Check.NOT_RUN) {
             check = Probe.Check.RUNNING;
+            markSlurm(false);
             Thread.ofPlatform().daemon().name("reboot check").start(() -> {
                 Optional<String> error = rules.check().isEmpty()
                         ? Optional.empty()

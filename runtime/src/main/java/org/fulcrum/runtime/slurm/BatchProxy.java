@@ -10,8 +10,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.agent.FileStatus;
+import org.fulcrum.runtime.linux.agent.SystemCalls;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Scheduling;
 
@@ -26,6 +29,7 @@ public record BatchProxy(int pid, JobGroups job, String step) {
     private static final String NAME = "fulcrum-slurm";
     private static final String BATCH_STEP = "step_batch";
     private static final String AWAITED_JOB = "FULCRUM_AWAITED_JOB";
+    private static final int MAX_TASK_DESCRIPTORS = 64;
     private static final int MAX_PROGRAM_BYTES = 4 << 20;
 
     /** Returns the batch task with this pid. */
@@ -96,6 +100,24 @@ public record BatchProxy(int pid, JobGroups job, String step) {
     public boolean survivesStoring() {
         try (InputStream program = Files.newInputStream(Path.of("/proc/" + pid, "exe"))) {
             return new String(program.readNBytes(MAX_PROGRAM_BYTES), StandardCharsets.ISO_8859_1).contains(AWAITED_JOB);
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    /** Returns whether the proxy or a holder has got the signal of {@code --signal} (native-btl/slurm/warning.h). */
+    public boolean wasWarned() {
+        return job.processes("step_*").stream()
+                .filter(task -> hasName(task, NAME))
+                .anyMatch(task -> IntStream.range(0, MAX_TASK_DESCRIPTORS)
+                        .mapToObj(fd -> FileCalls.link(SystemCalls.RUNTIME, "/proc/" + task + "/fd/" + fd))
+                        .anyMatch(target -> target.startsWith("/memfd:fulcrum-warned")));
+    }
+
+    /** Returns whether the job has other pids or user ids than the node. {@code nodePid} has those of the node. */
+    public boolean hasOwnIds(int nodePid) {
+        try {
+            return !FileStatus.isSameFile("ns/pid", pid, nodePid) || !FileStatus.isSameFile("ns/user", pid, nodePid);
         } catch (IOException ended) {
             return false;
         }

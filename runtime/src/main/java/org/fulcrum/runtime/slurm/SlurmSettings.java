@@ -100,6 +100,24 @@ public record SlurmSettings(Map<String, String> values) {
                         "set ProctrackType=proctrack/cgroup"));
     }
 
+    /** Returns the setting that gives jobs their own pids or user ids, as far as a node can read it. */
+    public Optional<Problem> namespaceProblem(String node) {
+        return configDirectories(node)
+                .filter(_ -> get("NamespaceType").contains("linux"))
+                .map(directory -> directory.resolve("namespace.yaml"))
+                .filter(file ->
+                        KernelFiles.read(file).lines().anyMatch(line -> line.matches("(?i)[^#]*CLONE_NEW(PID|USER).*")))
+                .findFirst()
+                .map(file -> new Problem(
+                        "jobs with a PID or user namespace from " + file + " can neither migrate nor be protected",
+                        "remove CLONE_NEWPID and CLONE_NEWUSER from clone_ns_flags"));
+    }
+
+    /** Returns whether Slurm may requeue a job unless its user forbids that. */
+    public boolean requeuesByDefault() {
+        return get("JobRequeue").matches("(?i)1|yes|true");
+    }
+
     /** Returns the setting that hides the resources of jobs from Fulcrum. */
     public Optional<Problem> taskPluginProblem() {
         return get("TaskPlugin").contains("cgroup")

@@ -9,7 +9,8 @@ import java.util.Objects;
  *     arriving
  * @param text why the node is needed
  * @param underWay whether the need will end without help; a node of release 0.2 does not report this
- * @param shownId the subject as people see it; a part of a job is {@code JOB/NODE}
+ * @param shownId the subject as people see it; a part of a job is {@code JOB/NODE}, and a Slurm job begins with its id
+ *     there
  */
 public record NodeNeed(Kind kind, String subject, String text, boolean underWay, String shownId) {
     /** The kinds of needs. */

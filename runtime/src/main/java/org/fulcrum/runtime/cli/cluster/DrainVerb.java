@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +36,8 @@ import picocli.CommandLine.Option;
             "Guests and the node's own processes leave. Each process goes to the best node for it at that time. The",
             "files, pipes and pids of the node's own processes stay there, and their deputies continue to serve them.",
             "Do not stop the daemon of the node while these processes are away.",
-            "With --jobs, whole jobs leave instead, and --wait ends with 0 only if no job would notice a switch-off.",
+            "With --jobs, whole jobs leave instead. --wait then reports each job's pause. It ends with 0 only if the node",
+            "can be switched off, and all its jobs run again or, with --hibernate, are stored.",
             "",
             "The node continues the drain without you, and also after a restart. It shows which processes cannot",
             "leave and why, and tries them again. `fulcrum undrain` ends the drain at any time.",
@@ -120,19 +122,31 @@ public final class DrainVerb extends StandingVerb {
         if (plan) {
             return forEach(nodes, node -> jobs ? ofJobs.apply(node).printPlan() : plan(local, node));
         }
+        Instant since = Instant.now();
         Map<String, JsonObject> answers = new HashMap<>();
         for (String node : nodes.names()) {
             answers.put(node, jobs ? ofJobs.apply(node).order() : order(local, node, "drain", reason));
         }
         long startNanos = System.nanoTime();
         Long timeoutSeconds = timeout == null ? null : wholeSeconds(timeout);
+        Targets.Step ofJobsAfterWait = jobs && wait
+                ? JobDrainCommand.awaitAll(
+                        this,
+                        nodes.names().stream()
+                                .filter(node -> isOk(Objects.requireNonNull(answers.get(node))))
+                                .map(ofJobs)
+                                .toList(),
+                        timeoutSeconds,
+                        startNanos,
+                        since)
+                : _ -> ExitStatus.DONE;
         return forEach(nodes, node -> {
             JsonObject answer = Objects.requireNonNull(answers.get(node));
             if (!wait || !isOk(answer)) {
                 return printAvailability(node, answer);
             }
             return jobs
-                    ? ofJobs.apply(node).await(timeoutSeconds, startNanos)
+                    ? ofJobsAfterWait.run(node)
                     : waitFor(local, node, since(answer.getAsJsonObject("standing")), timeoutSeconds, startNanos);
         });
     }

@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.cli.job.JobDrainCommand;
+import org.fulcrum.runtime.cli.job.PauseReport;
 import org.fulcrum.runtime.cli.select.NodeNames;
 import org.fulcrum.runtime.cli.text.CommandException;
 import org.fulcrum.runtime.cli.text.DurationConverter;
@@ -43,9 +45,10 @@ import picocli.CommandLine.Parameters;
             "",
             "Each node runs its own reboot.command and reboot.check. The reboot continues without you, and stops at the",
             "first node that fails its check or does not return. A node whose job cannot leave works until that job's",
-            "end. The reboot is done when all stored jobs run again. Requires the role admin; --status requires viewer.",
+            "end. The reboot is done when all stored jobs run again; --wait and --status then report each job's pause.",
+            "Requires the role admin; --status requires viewer.",
             "",
-            "Exit status: 0 ordered, running or done; 1 refused, cancelled, failed, or the plan needs a person.",
+            "Exit status: 0 ordered, running or done; 1 refused, cancelled, failed, a job waits, or the plan needs a person.",
             "",
             "Examples:",
             "  fulcrum reboot 'n[1-64]' --plan",
@@ -221,18 +224,40 @@ public final class RebootVerb extends Verb {
         return node.stage().name().toLowerCase(Locale.ROOT);
     }
 
-    private int printEnd(JsonObject answer) {
+    private int printEnd(JsonObject answer) throws IOException {
         if (!isOk(answer)) {
             return printRefusal(answer);
         }
         NodeReboots.Status end = statusIn(answer);
+        printLines(lines(end));
+        RebootPlan ended = end.plan();
+        long waiting = 0;
+        if (ended != null && ended.hasEnded()) {
+            PauseReport report = PauseReport.ask(this, scopeOf(ended));
+            report.print(this, answer.getAsJsonObject("reboot"));
+            waiting = report.countWaiting();
+        }
         if (json()) {
             print(answer.get("reboot"));
         }
-        printLines(lines(end));
-        return end.state().equals("failed") || end.state().equals("cancelled") && !cancel
-                ? ExitStatus.REFUSED
-                : ExitStatus.DONE;
+        if (end.state().equals("failed") || end.state().equals("cancelled") && !cancel) {
+            return ExitStatus.REFUSED;
+        }
+        return waiting == 0 || cancel
+                ? ExitStatus.DONE
+                : fail(ExitStatus.REFUSED, "jobs that do not run again: " + waiting + "; see `fulcrum jobs`");
+    }
+
+    /** The copy of a plan on another node than its leader has no times of the nodes. */
+    private static PauseReport.Scope scopeOf(RebootPlan plan) {
+        long endMillis = plan.nodes().stream()
+                .mapToLong(RebootPlan.Node::sinceMillis)
+                .max()
+                .orElse(0);
+        return new PauseReport.Scope(
+                plan.nodes().stream().map(RebootPlan.Node::name).collect(Collectors.toSet()),
+                Instant.ofEpochMilli(plan.startedMillis()),
+                endMillis == 0 ? Instant.MAX : Instant.ofEpochMilli(endMillis));
     }
 
     static List<String> lines(NodeReboots.Status status) {

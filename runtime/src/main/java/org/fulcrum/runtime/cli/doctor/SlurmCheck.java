@@ -1,14 +1,19 @@
 package org.fulcrum.runtime.cli.doctor;
 
+import com.google.gson.JsonElement;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.cli.text.Verb;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.Diagnosis;
 import org.fulcrum.runtime.member.config.Diagnosis.Level;
 import org.fulcrum.runtime.member.config.NodeConfig;
+import org.fulcrum.runtime.member.socket.LocalClient;
 import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.PowerSaving;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -19,14 +24,20 @@ import org.fulcrum.runtime.slurm.SlurmSettings;
 /** Checks how a node works with Slurm. Reports nothing on a machine without Slurm. */
 record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
     private static final String CHECK = "slurm";
+    private static final long TIMEOUT_SECONDS = 15;
 
     void run() {
         boolean hasDaemon = SlurmController.hasLocalDaemon();
-        if (!SlurmController.isInstalled()) {
+        boolean isInstalled = SlurmController.isInstalled();
+        if (!daemonFindsCommands().orElse(isInstalled)) {
             warnIf(
                     hasDaemon,
-                    "slurmd runs, but scontrol is not in PATH, so guests ignore Slurm",
-                    "add the directory of scontrol to the PATH of the node");
+                    "slurmd runs, but scontrol is not in the PATH of Fulcrum's daemon, so the daemon ignores Slurm",
+                    "add the directory of scontrol to the PATH of the service, with `systemctl edit fulcrum`");
+            return;
+        }
+        if (!isInstalled) {
+            results.accept(Level.NOTE.of(CHECK, "Slurm was not checked", "add the directory of scontrol to your PATH"));
             return;
         }
         try {
@@ -42,6 +53,18 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
             }
         } catch (IOException failed) {
             warnIf(hasDaemon, Failures.describe(failed), "start slurmctld, and check `scontrol ping`");
+        }
+    }
+
+    /** Returns empty if no daemon answers, or one of release 0.4. */
+    private Optional<Boolean> daemonFindsCommands() {
+        try (LocalClient node = LocalClient.connect(config.socketPath())) {
+            CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(node::close);
+            return Optional.ofNullable(node.ask(Verb.request("slurm-commands"), Verb::ignoreProgress)
+                            .get("found"))
+                    .map(JsonElement::getAsBoolean);
+        } catch (IOException silent) {
+            return Optional.empty();
         }
     }
 
@@ -69,6 +92,7 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
             problems.add(new SlurmSettings.Problem(
                     "only jobs with --open-mode=append can be protected", "set JobFileAppend=1"));
         }
+        settings.namespaceProblem(config.name()).ifPresent(problems::add);
         problems.addAll(settings.handoverRisks());
         problems.addAll(siteProblems(settings, node));
         problems.forEach(problem -> warnIf(true, problem.text(), problem.fix()));

@@ -73,6 +73,7 @@ public record SlurmPrerequisites(SlurmSettings settings, Optional<NodeConfig> co
         if (settings.trackingObstacle().or(settings::taskPluginProblem).isEmpty()) {
             results.accept(Diagnosis.ok("cgroups", "Slurm uses proctrack/cgroup and task/cgroup"));
         }
+        settings.namespaceProblem("").ifPresent(problem -> report(Level.WARNING, "namespaces", problem));
         settings.handoverRisks().forEach(problem -> report(Level.NOTE, "scripts", problem));
     }
 

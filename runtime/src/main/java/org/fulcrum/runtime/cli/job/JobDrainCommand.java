@@ -3,13 +3,20 @@ package org.fulcrum.runtime.cli.job;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.cli.text.ExitStatus;
 import org.fulcrum.runtime.cli.text.Tables;
+import org.fulcrum.runtime.cli.text.Targets;
 import org.fulcrum.runtime.cli.text.Verb;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
+import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,12 +81,35 @@ public record JobDrainCommand(
     }
 
     /**
-     * Waits until no job would notice a switch-off, and returns the exit status.
+     * Waits until no job would notice a switch-off of some nodes. Returns the step that reports the end for a node.
      *
      * @param timeoutSeconds replaces the deadline as the limit of the wait; 0 means no limit
      * @param startNanos time of the order
+     * @param since the time before the first order
      */
-    public int await(@Nullable Long timeoutSeconds, long startNanos) throws IOException {
+    public static Targets.Step awaitAll(
+            Verb verb,
+            Collection<JobDrainCommand> drains,
+            @Nullable Long timeoutSeconds,
+            long startNanos,
+            Instant since)
+            throws IOException {
+        Map<String, JsonObject> answers = new HashMap<>();
+        for (JobDrainCommand drain : drains) {
+            answers.put(drain.node, drain.await(timeoutSeconds, startNanos));
+        }
+        PauseReport report = PauseReport.ask(verb, new PauseReport.Scope(answers.keySet(), since, Instant.MAX));
+        return node -> drains.stream()
+                .filter(drain -> drain.node.equals(node))
+                .findFirst()
+                .orElseThrow()
+                .printEnd(
+                        Objects.requireNonNull(answers.get(node)),
+                        report.only(job -> job.from().equals(node)));
+    }
+
+    /** Returns the last answer of the node. */
+    private JsonObject await(@Nullable Long timeoutSeconds, long startNanos) throws IOException {
         long limitSeconds = timeoutSeconds == null ? deadlineSeconds : timeoutSeconds;
         long progressNanos = System.nanoTime();
         long answerNanos = progressNanos;
@@ -91,7 +121,7 @@ public record JobDrainCommand(
                 answerNanos = System.nanoTime();
                 JsonObject state = answer.getAsJsonObject("drain");
                 if (!state.get("ordered").getAsBoolean()) {
-                    return verb.fail(ExitStatus.REFUSED, "another order has replaced the drain of " + node);
+                    return answer;
                 }
                 int left = state.getAsJsonArray("needs").size();
                 if (left < fewest || Tables.longValue(state, "longestMoveMillis") > LONG_MOVE_MILLIS) {
@@ -102,7 +132,7 @@ public record JobDrainCommand(
                         && secondsSince(progressNanos) >= STALL_SECONDS
                         && !isSendingGuest();
                 if (left == 0 || isLate || hasStalled) {
-                    return printEnd(state);
+                    return answer;
                 }
                 if (left < fewest && !verb.json()) {
                     verb.err().println("jobs and programs that need " + node + ": " + left);
@@ -110,7 +140,7 @@ public record JobDrainCommand(
                 }
                 fewest = Math.min(fewest, left);
             } else if (isLate || secondsSince(answerNanos) >= STALL_SECONDS) {
-                return verb.printRefusal(answer); // until then, the runtime of the node may be restarting
+                return answer; // until then, the runtime of the node may be restarting
             }
             LockSupport.parkNanos(Verb.isOk(answer) && secondsSince(progressNanos) < 10 ? POLL_NANOS : 5 * POLL_NANOS);
         }
@@ -125,7 +155,14 @@ public record JobDrainCommand(
                                 && Tables.longValue(move, "bytesTotal") > 0);
     }
 
-    private int printEnd(JsonObject state) throws IOException {
+    private int printEnd(JsonObject answer, PauseReport report) throws IOException {
+        if (!Verb.isOk(answer)) {
+            return verb.printRefusal(answer);
+        }
+        JsonObject state = answer.getAsJsonObject("drain");
+        if (!state.get("ordered").getAsBoolean()) {
+            return verb.fail(ExitStatus.REFUSED, "another order has replaced the drain of " + node);
+        }
         List<String> needs = JobTables.texts(state, "needs");
         if (!verb.json() && state.has("warnings")) { // a node of an earlier build sends none
             List<String> warnings = JobTables.texts(state, "warnings");
@@ -134,15 +171,27 @@ public record JobDrainCommand(
                 verb.err().println("warning: --json shows further warnings");
             }
         }
+        report.print(verb, state);
+        if (!needs.isEmpty()) {
+            print(state, List.of());
+            return verb.fail(
+                    ExitStatus.REFUSED,
+                    "do not switch off " + node + " yet; the drain continues, and these still need the node:\n  "
+                            + String.join("\n  ", needs));
+        }
         print(
                 state,
-                needs.isEmpty() ? List.of(node + " is drained: no job would notice if it is switched off") : List.of());
-        return needs.isEmpty()
+                List.of(node + " is drained: "
+                        + (report.countWaiting() == 0
+                                ? "no job would notice if it is switched off"
+                                : "it can be switched off; jobs that do not run again yet: " + report.countWaiting())));
+        // With --hibernate, the administrator has asked for stored jobs.
+        boolean isAsOrdered = report.only(job -> !(hibernates && job.state().equals(JobRow.STORED)))
+                        .countWaiting()
+                == 0;
+        return isAsOrdered
                 ? ExitStatus.DONE
-                : verb.fail(
-                        ExitStatus.REFUSED,
-                        "do not switch off " + node + " yet; the drain continues, and these still need the node:\n  "
-                                + String.join("\n  ", needs));
+                : verb.fail(ExitStatus.REFUSED, "not all jobs of " + node + " run again; see `fulcrum jobs`");
     }
 
     /** Prints a result, with a warning about the processes that Fulcrum does not manage. */

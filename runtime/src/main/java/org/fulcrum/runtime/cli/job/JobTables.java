@@ -1,7 +1,7 @@
 package org.fulcrum.runtime.cli.job;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,9 +75,10 @@ final class JobTables {
         Instant now = Instant.now();
         List<String> notes = new ArrayList<>();
         for (JsonObject job : jobs) {
-            String id = Tables.text(job, "id");
+            String id = isOfSlurm(job) ? PlainText.of(row(job).knownId()) : Tables.text(job, "id");
             boolean hasEnded = Tables.text(job, "state").equals(JobRow.ENDED);
-            if (!hasEnded && !Tables.text(job, "detail").isEmpty()) {
+            if ((!hasEnded || job.get("stored") instanceof JsonObject)
+                    && !Tables.text(job, "detail").isEmpty()) {
                 notes.add(id + ": " + Tables.text(job, "detail"));
             }
             if (job.get("checkpoint") instanceof JsonObject checkpoint) {
@@ -97,6 +98,18 @@ final class JobTables {
                     .filter(away -> away.maxBytes() > 0)
                     .ifPresent(away -> notes.add(id + ": on hosts, it has used " + Math.round(away.cpuSeconds())
                             + " s of CPU time and up to " + ByteSize.of(away.maxBytes())));
+            Optional.of(job)
+                    .filter(JobTables::isOfSlurm)
+                    .map(JobTables::row)
+                    .map(JobRow::slurm)
+                    .map(JobRow.Slurm::total)
+                    .filter(total -> total.allocations() > 1)
+                    .ifPresent(total -> notes.add("%s: in %d allocations, it has run for %s, and used %s of CPU time"
+                            .formatted(
+                                    id,
+                                    total.allocations(),
+                                    Amount.time((double) total.seconds()),
+                                    Amount.time(total.cpuSeconds()))));
             if (!job.get("ended").isJsonNull()) {
                 texts(job, "scratchDirectories")
                         .forEach(path -> notes.add(
@@ -167,15 +180,20 @@ final class JobTables {
         Table table = new Table("JOB/GUEST", "TO", ">MEMORY", "COMMAND");
         List<String> notes = new ArrayList<>();
         for (JsonObject job : Tables.objects(plan, "jobs")) {
-            String id = Tables.text(job, job.has("shownId") ? "shownId" : "id"); // release 0.2 sends no shown id
+            String shownId = Tables.text(job, job.has("shownId") ? "shownId" : "id"); // release 0.2 sends no shown id
+            Optional<String> slurmId = Optional.ofNullable(job.get("name"))
+                    .filter(JsonElement::isJsonPrimitive)
+                    .map(name -> PlainText.of(name.getAsString()).split(" ", 2)[0])
+                    .filter(word -> word.startsWith(Job.SLURM_PREFIX));
+            String id = slurmId.map(word -> word + shownId.replaceFirst("^[^/]*", ""))
+                    .orElse(shownId);
             table.row(
                     id,
                     job.get("to").isJsonNull() ? "(stays)" : Tables.text(job, "to"),
                     ByteSize.of(Tables.longValue(job, "bytes")),
-                    job.get("name") instanceof JsonPrimitive name
-                                    && name.getAsString().startsWith(Job.SLURM_PREFIX)
-                            ? Tables.text(job, "name") + " of " + Tables.text(job, "user")
-                            : Tables.text(job, "command"));
+                    slurmId.map(word -> (Tables.text(job, "name") + " of ").substring(word.length() + 1)
+                                    + Tables.text(job, "user"))
+                            .orElseGet(() -> Tables.text(job, "command")));
             Tables.objects(job, "reasons")
                     .forEach(reason -> notes.add("job " + id + ": "
                             + Tables.text(reason, "severity").toLowerCase(Locale.ROOT) + ": "

@@ -45,7 +45,10 @@ public final class JobsVerb extends ListingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        JsonObject answer = require(node, request("jobs"));
+        JsonObject request = request("jobs");
+        request.addProperty("handles", true);
+        request.addProperty("totals", true);
+        JsonObject answer = require(node, request);
         words = ProgramWords.meanAll(words) ? List.of() : words;
         Set<JsonElement> named = new HashSet<>();
         for (String word : ProgramWords.resolve(this, node, words).names()) {

@@ -3,10 +3,10 @@ package org.fulcrum.runtime.cli.job;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.runtime.api.NodeAvailability;
@@ -18,6 +18,7 @@ import org.fulcrum.runtime.cli.text.Targets;
 import org.fulcrum.runtime.cli.text.Verb;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
+import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
@@ -80,6 +81,7 @@ record PowerOffCommand(Verb verb, LocalClient local) {
                         true,
                         0,
                         resetsConnections)));
+        Instant since = Instant.now();
         // All nodes close first. Otherwise jobs would migrate, and Slurm would start new ones.
         for (JobDrainCommand drain : drains.values()) {
             JsonObject request = drain.request("job-drain");
@@ -97,7 +99,7 @@ record PowerOffCommand(Verb verb, LocalClient local) {
         long startNanos = System.nanoTime();
         return verb.forEach(
                 new Targets(List.copyOf(drains.keySet()), true),
-                node -> Objects.requireNonNull(drains.get(node)).await(null, startNanos));
+                JobDrainCommand.awaitAll(verb, drains.values(), null, startNanos, since));
     }
 
     private void order(String node, JsonObject request) throws IOException {
@@ -135,8 +137,9 @@ record PowerOffCommand(Verb verb, LocalClient local) {
         }
         left.stream()
                 .limit(MAX_NAMED)
-                .forEach(job ->
-                        verb.warn("job " + Tables.text(job, "id") + " is still stored: " + Tables.text(job, "detail")));
+                .forEach(job -> verb.warn(
+                        "job " + JobJson.GSON.fromJson(job, JobRow.class).knownId() + " is still stored: "
+                                + Tables.text(job, "detail")));
         return left.isEmpty()
                 ? ExitStatus.DONE
                 : verb.fail(

@@ -27,6 +27,17 @@ public final class Amount {
                 : String.format(Locale.ROOT, "%.0f min", millis / 60_000.0);
     }
 
+    /** Formats a time such as {@code 0.3 s}, {@code 77 s}, {@code 12 min 5 s} or {@code 30 h 2 min}. */
+    public static String time(double seconds) {
+        long whole = Math.round(seconds);
+        if (whole < 120) {
+            return seconds < 10 ? String.format(Locale.ROOT, "%.1f s", seconds) : whole + " s";
+        }
+        return whole < 3600
+                ? whole / 60 + " min " + whole % 60 + " s"
+                : whole / 3600 + " h " + whole / 60 % 60 + " min";
+    }
+
     public static String decimal(double number) {
         return String.format(Locale.ROOT, "%.2f", number);
     }

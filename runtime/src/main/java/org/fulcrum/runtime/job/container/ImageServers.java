@@ -4,6 +4,8 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.OpenFlags.X_OK;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWNS;
 import static org.fulcrum.runtime.abi.ProcessFlags.CLONE_NEWUSER;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_REC;
+import static org.fulcrum.runtime.abi.ProcessFlags.MS_SLAVE;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
@@ -124,7 +126,13 @@ public final class ImageServers {
             return Optional.of(
                     "the job's user cannot open /dev/fuse; load the module fuse, and give the device the mode 666");
         }
-        return Optional.of("the job's user cannot create user namespaces; check the sysctl user.max_user_namespaces")
-                .filter(_ -> probe.call(Nr.UNSHARE, CLONE_NEWUSER | CLONE_NEWNS) != 0);
+        if (probe.call(Nr.UNSHARE, CLONE_NEWUSER | CLONE_NEWNS) != 0) {
+            return Optional.of(
+                    "the job's user cannot create user namespaces; check the sysctl user.max_user_namespaces");
+        }
+        // AppArmor allows the namespaces, but no capability in them.
+        return Optional.of(
+                        "the job's user cannot mount in a user namespace; check the sysctl kernel.apparmor_restrict_unprivileged_userns")
+                .filter(_ -> probe.call(Nr.MOUNT, 0, "/", 0, MS_REC | MS_SLAVE) != 0);
     }
 }

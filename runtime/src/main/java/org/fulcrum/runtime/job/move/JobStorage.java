@@ -42,6 +42,9 @@ public interface JobStorage {
     /** Lets a job count as stored again, although a node that has not returned may have resumed it. */
     void release(StoreEntry entry) throws OperatorException;
 
+    /** Sets or removes the mark of {@link StoreEntry#isCancelled}. */
+    void setCancelled(StoreEntry entry, boolean isCancelled) throws OperatorException;
+
     /** Replaces the job in the label of an entry. Fails if the lease has changed since the listing. */
     void relabel(StoreEntry entry, Job job) throws OperatorException, IOException;
 

@@ -91,7 +91,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
                     ? checkpoint.write(guard.get())
                     : refused(
                             Obstacle.UNPROTECTED,
-                            "job " + job.id() + " is not protected; start it with `fulcrum run --protect`");
+                            "job " + job.label() + " is not protected; start it with `fulcrum run --protect`");
         } catch (IOException | OperatorException | RuntimeException e) {
             LOG.debug("a checkpoint of job {} has failed", job.id(), e);
             return new MoveResult.Refused(List.of(JobRefused.reasonOf(e, Obstacle.STORAGE)));

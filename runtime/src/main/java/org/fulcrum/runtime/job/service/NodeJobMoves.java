@@ -257,7 +257,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
             return Optional.of(moving(job));
         }
         return hasEnded(job)
-                ? Optional.of(Finding.ENDED.blocker("job " + job.id() + " has ended"))
+                ? Optional.of(Finding.ENDED.blocker("job " + job.label() + " has ended"))
                 : context().rootBlocker().or(() -> node.flatMap(this::releaseBlocker));
     }
 
@@ -279,7 +279,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
     }
 
     private static Reason moving(Job job) {
-        return Reason.blocker("not-now", "job " + job.id() + " is moving already");
+        return Reason.blocker("not-now", "job " + job.label() + " is moving already");
     }
 
     private static Reason failure(Job job, Exception cause) {
@@ -334,7 +334,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
             if (!handovers().awaitResume(job.id())) {
                 throw new JobRefused(
                         Obstacle.BUSY,
-                        "job " + job.shownId()
+                        "job " + job.label()
                                 + " is paused until another part has its file locks again; try again later");
             }
             result = new JobMove(context(), handovers(), job, destination, preflight, progress).perform(warnings);
@@ -430,7 +430,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
         try (UserAgent agent = context().agentOf(new JobUser(job.uid(), first.gid(), first.groups()), 0)) {
             return files.stream().flatMap(file -> file.obstacle(agent).stream()).findFirst();
         } catch (RuntimeException e) {
-            throw new IOException("cannot check the files of job " + job.shownId() + ": " + Failures.describe(e), e);
+            throw new IOException("cannot check the files of job " + job.label() + ": " + Failures.describe(e), e);
         }
     }
 

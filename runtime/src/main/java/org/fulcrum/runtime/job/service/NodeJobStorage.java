@@ -138,6 +138,11 @@ final class NodeJobStorage implements JobStorage {
     }
 
     @Override
+    public void setCancelled(StoreEntry entry, boolean isCancelled) throws OperatorException {
+        change(entry, directory -> directory.setCancelled(isCancelled));
+    }
+
+    @Override
     public void relabel(StoreEntry entry, Job job) throws OperatorException, IOException {
         SealKeys.Key key = context.store().keys().current();
         change(

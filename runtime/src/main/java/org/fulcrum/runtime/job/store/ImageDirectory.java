@@ -34,6 +34,8 @@ public final class ImageDirectory {
     /** Exists until the old home knows the end of the hibernation. Until then, the lease must stay. */
     static final String UNCONFIRMED = "unconfirmed";
 
+    static final String CANCELLED = "cancelled";
+
     private static final String PARTS = "parts";
     private static final int MAX_ENTRIES = 100;
     private static final int MAX_LEASE_TRIES = 5;
@@ -248,6 +250,16 @@ public final class ImageDirectory {
                 && !names.contains(LABEL)
                 && !names.contains(UNCONFIRMED)) {
             remove();
+        }
+    }
+
+    /** Sets or removes the mark of {@link StoreEntry#isCancelled}. */
+    public void setCancelled(boolean isCancelled) {
+        if (isCancelled && !names().contains(CANCELLED)) {
+            writeFile(CANCELLED, new byte[0]);
+        } else if (!isCancelled) {
+            long result = agent.call(Nr.UNLINK, pathOf(CANCELLED));
+            Kernel.check(result == -Errno.ENOENT ? 0 : result, "removing " + pathOf(CANCELLED));
         }
     }
 

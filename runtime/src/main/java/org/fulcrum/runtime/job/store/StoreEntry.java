@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.store;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,9 @@ public record StoreEntry(
         String problem,
         String keyId,
         boolean isUnreadable) {
+    /** The image of a cancelled job stays for this time after the last change of its directory. */
+    public static final Duration CANCELLED_AGE = Duration.ofDays(1);
+
     /** The owner of an entry whose status cannot be read. */
     static final JobUser UNKNOWN_OWNER = new JobUser(-1, -1, List.of());
 
@@ -87,6 +91,14 @@ public record StoreEntry(
         return lease().filter(lease -> lease.stage() != ImageLease.Stage.DRAFT && !lease.isOfGuard())
                 .filter(lease -> lease.stage() != ImageLease.Stage.RESUMED || files.contains(ImageDirectory.LABEL))
                 .isPresent();
+    }
+
+    /**
+     * Returns whether the job was cancelled in Slurm. It counts as ended, but a new Slurm job can still continue it.
+     */
+    public boolean isCancelled() {
+        return files.contains(ImageDirectory.CANCELLED)
+                && label.filter(found -> found.job().isOfSlurm()).isPresent();
     }
 
     /** Returns whether the old home has not finished its work here. */

@@ -111,7 +111,7 @@ public record FoundJob(List<JobRow> rows, List<String> unreported) {
             JobRow job = first();
             throw new OperatorException(
                     "not-stored",
-                    "job " + job.id() + " is not stored, but " + job.state()
+                    "job " + job.knownId() + " is not stored, but " + job.state()
                             + (job.detail().isEmpty() ? "" : ": " + job.detail()));
         }
         return stored;
@@ -123,7 +123,7 @@ public record FoundJob(List<JobRow> rows, List<String> unreported) {
 
     /** Refuses a job that has no processes on a node that answers. */
     public static void requireLiving(JobRow job) throws OperatorException {
-        String start = "job " + job.id();
+        String start = "job " + job.knownId();
         switch (job.state()) {
             case JobRow.RUNNING, JobRow.MOVING -> {}
             case JobRow.ENDED -> throw new OperatorException(job.state(), start + " has ended");

@@ -30,7 +30,7 @@ record PartSignals(JobAccess site, JobOrder.Signal order) {
         CompletableFuture<Integer> ofFirst = CompletableFuture.completedFuture(signalWithRetries(job.first()));
         int count = Answers.await(job.rows().stream()
                 .skip(1)
-                .filter(part -> part.ended() == null)
+                .filter(part -> part.ended() == null || part.stored() != null)
                 .map(part -> Answers.onNewThread(() -> signalUnlessEnded(part)))
                 .reduce(ofFirst, (a, b) -> a.thenCombine(b, Integer::sum)));
         job.requireAllParts("; only the other parts have got the signal");
@@ -74,7 +74,7 @@ record PartSignals(JobAccess site, JobOrder.Signal order) {
     }
 
     private int signalOnce(JobRow part) throws OperatorException {
-        boolean isStored = part.state().equals(JobRow.STORED);
+        boolean isStored = part.state().equals(JobRow.STORED) || part.ended() != null && part.stored() != null;
         if (!isStored) {
             FoundJob.requireLiving(part);
         }

@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.scratch.ReturnState;
+import org.fulcrum.runtime.slurm.JobAccounting;
 import org.fulcrum.runtime.slurm.node.AwayUsage;
 import org.jspecify.annotations.Nullable;
 
@@ -85,8 +86,22 @@ public record JobRow(
                 .toList();
     }
 
-    /** The Slurm job of a job, and what its processes have used on hosts. */
-    public record Slurm(String id, AwayUsage away) {}
+    /**
+     * The Slurm job of a job, and what its processes have used on hosts. Only {@code fulcrum jobs} gets the last two.
+     *
+     * @param handle the id as squeue shows it, such as {@code 20_1}
+     * @param total null unless the job has had several allocations, and the site has accounting
+     */
+    public record Slurm(String id, AwayUsage away, @Nullable String handle, JobAccounting.@Nullable Total total) {
+        /** Creates the report of a node. */
+        public Slurm(String id, AwayUsage away) {
+            this(id, away, null, null);
+        }
+
+        private String shownId() {
+            return Objects.requireNonNullElse(handle, id);
+        }
+    }
 
     /**
      * The image of a stored job.
@@ -111,7 +126,12 @@ public record JobRow(
 
     /** Returns the name for people. It begins with the id in Slurm, as in {@code slurm/12 render}. */
     public String title() {
-        return Job.title(slurm == null ? "" : slurm.id, name);
+        return Job.title(slurm == null ? "" : slurm.shownId(), name);
+    }
+
+    /** Returns the id that the job's user knows, which is Slurm's for a Slurm job. */
+    public String knownId() {
+        return slurm == null ? id : Job.SLURM_PREFIX + slurm.shownId();
     }
 
     /**

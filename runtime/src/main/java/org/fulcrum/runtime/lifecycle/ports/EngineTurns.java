@@ -32,7 +32,8 @@ public record EngineTurns(JobController controller, JobMoves moves) implements J
     public MoveResult move(Job job, String node, JobMoves.Options options, Consumer<Reason> warnings)
             throws OperatorException {
         if (!controller.claim(job.id(), JobOperation.TRANSFER, _ -> true)) {
-            return new MoveResult.Refused(List.of(Reason.blocker("not-now", "job " + job.id() + " is moving already")));
+            return new MoveResult.Refused(
+                    List.of(Reason.blocker("not-now", "job " + job.label() + " is moving already")));
         }
         try {
             controller.awaitStep(job.id(), JobOperation.CHECKPOINT);

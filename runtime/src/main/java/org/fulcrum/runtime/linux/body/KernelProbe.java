@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.fulcrum.runtime.abi.Errno;
@@ -39,6 +40,7 @@ public final class KernelProbe {
     private static final int TSYNC = 1;
     private static final int TSYNC_ESRCH = 1 << 4;
     private static final int WAIT_KILLABLE_RECV = 1 << 5;
+    private static final String NETWORK_STEP = "new network namespace";
     private static final int PROBE_PID = 4711;
 
     private KernelProbe() {}
@@ -53,25 +55,29 @@ public final class KernelProbe {
     public static List<KernelFeature> probe(Set<KernelFeature> hidden, Path vesselProgram) {
         EnumSet<KernelFeature> missing = EnumSet.noneOf(KernelFeature.class);
         missing.addAll(hidden);
+        Optional<String> vesselFailure = tryVessel(vesselProgram);
         Arrays.stream(KernelFeature.values())
-                .filter(f -> !hidden.contains(f) && !works(f, hidden, vesselProgram))
+                .filter(f -> !hidden.contains(f) && !works(f, hidden, vesselFailure))
                 .forEach(missing::add);
         KernelFeatures.setLacking(missing);
         return KernelFeatures.lacking();
     }
 
-    private static boolean works(KernelFeature feature, Set<KernelFeature> hidden, Path vesselProgram) {
+    private static boolean works(KernelFeature feature, Set<KernelFeature> hidden, Optional<String> vesselFailure) {
         return switch (feature) {
             case PIDFD_GETFD -> copiesDescriptors();
             case USER_NOTIFICATION -> supportsFlags(TSYNC | TSYNC_ESRCH | NEW_LISTENER);
             case WAIT_KILLABLE -> supportsFlags(WAIT_KILLABLE_RECV | NEW_LISTENER);
-            case NAMESPACES -> createsVessel(vesselProgram);
+            case NAMESPACES ->
+                vesselFailure.filter(cause -> !cause.contains(NETWORK_STEP)).isEmpty();
+            case NETWORK_NAMESPACES ->
+                vesselFailure.filter(cause -> cause.contains(NETWORK_STEP)).isEmpty();
             case SYNC_WAKE_UP -> runOnNewThread(KernelProbe::supportsSyncWakeUp);
             case LISTENER_END -> SeccompListener.reportsEnd();
             case PAGEMAP_SCAN -> PageScan.isSupported();
             case WRITE_TRACKING ->
                 !hidden.contains(KernelFeature.WRITE_PROTECTION)
-                                && works(KernelFeature.WRITE_PROTECTION, hidden, vesselProgram)
+                                && works(KernelFeature.WRITE_PROTECTION, hidden, vesselFailure)
                         || TrackingProbe.hasSoftDirtyBits();
             case WRITE_PROTECTION -> !hidden.contains(KernelFeature.PAGEMAP_SCAN) && TrackingProbe.hasProtection();
             case VDSO -> !HomeVdso.localImage().functions().isEmpty();
@@ -102,17 +108,15 @@ public final class KernelProbe {
         return Kernel.call(Nr.SECCOMP, SET_MODE_FILTER, flags, 0) == -Errno.EFAULT;
     }
 
-    private static boolean createsVessel(Path program) {
+    /** Returns why no empty body can be created. */
+    private static Optional<String> tryVessel(Path program) {
         HostUser user = new HostUser(id("Uid"), id("Gid"));
         try (Vessel vessel =
                 Vessel.start(program, new Vessel.BodySpec(PROBE_PID, user.uid(), user.gid(), 0, 0, user, List.of()))) {
-            return vessel.body() != 0;
+            return Optional.of("it has no process").filter(_ -> vessel.body() == 0);
         } catch (IOException | RuntimeException failed) {
-            LOG.warn(
-                    LogEvent.NODE_LIMITED,
-                    "creating an empty body failed, kernel feature namespaces counts as missing: {}",
-                    failed.getMessage());
-            return false;
+            LOG.warn(LogEvent.NODE_LIMITED, "creating an empty body failed: {}", failed.getMessage());
+            return Optional.of(String.valueOf(failed.getMessage()));
         }
     }
 

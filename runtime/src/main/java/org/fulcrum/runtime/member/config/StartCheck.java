@@ -151,7 +151,7 @@ public final class StartCheck {
     private Diagnosis missing(KernelFeature feature) {
         Level level = switch (feature.need()) {
             case REQUIRED -> Level.ERROR;
-
+            case ALL_GUESTS -> Level.WARNING;
             case SOME_GUESTS, FASTER -> Level.NOTE;
         };
         return level.of(
@@ -159,7 +159,9 @@ public final class StartCheck {
                 feature.describe(),
                 config.kernelHide().contains(feature)
                         ? "remove the feature from kernel.hide"
-                        : "use Linux " + feature.since()
-                                + " or later; a container, a chroot or a security module can also forbid the feature");
+                        : feature == KernelFeature.NETWORK_NAMESPACES
+                                ? "raise the sysctl user.max_net_namespaces"
+                                : "use Linux " + feature.since()
+                                        + " or later; a container, a chroot or a security module can also forbid the feature");
     }
 }

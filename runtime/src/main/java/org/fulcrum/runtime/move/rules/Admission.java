@@ -80,7 +80,7 @@ public final class Admission {
                     String text = "the kernel of " + node + " lacks " + f.describe();
                     return switch (f.need()) {
                         case SOME_GUESTS, FASTER -> Finding.KERNEL.note(text);
-                        case REQUIRED -> Finding.KERNEL.blocker(text + "; " + node + " takes no guests");
+                        case REQUIRED, ALL_GUESTS -> Finding.KERNEL.blocker(text + "; " + node + " takes no guests");
                     };
                 })
                 .toList();

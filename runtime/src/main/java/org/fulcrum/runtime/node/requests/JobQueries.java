@@ -1,11 +1,17 @@
 package org.fulcrum.runtime.node.requests;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.OperatorException;
@@ -17,7 +23,9 @@ import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.fulcrum.runtime.jobmanager.survey.JobSurvey;
 import org.fulcrum.runtime.jobmanager.survey.PartRows;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
+import org.fulcrum.runtime.slurm.JobAccounting;
 import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
+import org.fulcrum.runtime.slurm.requeue.StoredSlurmJobs;
 
 /**
  * Answers the requests that only read the state of jobs.
@@ -29,19 +37,44 @@ record JobQueries(
     /** The readers in C have room for 1,024 bytes. */
     private static final int MAX_DETAIL_CHARS = 250;
 
+    /** Only the youngest jobs get their totals, because sstat asks the nodes of each job. */
+    private static final int MAX_TOTALS = 100;
+
     JsonObject list() throws OperatorException {
         JobSurvey survey = fields.optionalText("job").isPresent() ? site.find(Job.wholeId(name.id())) : site.survey();
-        JsonObject answer = LocalReplies.ok(
-                "jobs",
-                JobJson.GSON.toJsonTree(
-                        fields.optionalText("job").isPresent()
-                                ? PartRows.join(withParts(site.visibleJobs(survey)))
-                                : withoutEndedInSlurm(PartRows.join(site.visibleJobs(survey)))));
+        List<JobRow> jobs = fields.optionalText("job").isPresent()
+                ? PartRows.join(withParts(site.visibleJobs(survey)))
+                : withoutEndedInSlurm(PartRows.join(site.visibleJobs(survey)));
+        JsonArray listed = JobJson.GSON.toJsonTree(jobs).getAsJsonArray();
+        JsonObject answer = LocalReplies.ok("jobs", listed);
+        if (fields.flag("handles") && jobs.stream().anyMatch(job -> job.slurm() != null)) {
+            member.nodeParts()
+                    .ifPresent(node -> addFromSlurm(node.jobs().slurm().stored(), jobs, listed));
+        }
         answer.add("answered", JobJson.GSON.toJsonTree(survey.answered()));
         answer.add("silent", JobJson.GSON.toJsonTree(survey.silent()));
         answer.addProperty("self", site.self());
         LocalReplies.addCaller(answer, site.view().reader());
         return answer;
+    }
+
+    /** Adds what only Slurm knows. Scripts and waits that poll the list do not ask for this. */
+    private void addFromSlurm(StoredSlurmJobs slurm, List<JobRow> jobs, JsonArray listed) {
+        Map<String, Long> moved = new HashMap<>();
+        for (JobRow job : jobs.reversed()) {
+            if (fields.flag("totals") && job.slurm() != null && job.epoch() > 1 && moved.size() < MAX_TOTALS) {
+                moved.put(job.slurm().id(), Instant.parse(job.started()).getEpochSecond());
+            }
+        }
+        Map<String, JobAccounting.Total> totals = slurm.totals(moved);
+        UnaryOperator<String> handles = slurm.handles();
+        for (JsonElement job : listed) {
+            if (job.getAsJsonObject().get("slurm") instanceof JsonObject ofSlurm) {
+                String id = ofSlurm.get("id").getAsString();
+                ofSlurm.addProperty("handle", handles.apply(id));
+                ofSlurm.add("total", JobJson.GSON.toJsonTree(totals.get(id)));
+            }
+        }
     }
 
     private List<JobRow> withParts(List<JobRow> jobs) {
@@ -74,7 +107,13 @@ record JobQueries(
                 && member.nodeParts().get().jobs().slurm().isWaitingHolder(callerPid, id)) {
             return answer;
         }
-        for (JobRow job : site.visibleJobs(site.find(id))) {
+        JobSurvey survey = site.find(id);
+        List<JobRow> rows = site.visibleJobs(survey);
+        if (survey.silent().contains(Job.STORAGE)
+                && rows.stream().allMatch(job -> job.state().equals(JobRow.UNREACHABLE))) {
+            member.nodeParts().ifPresent(node -> node.jobs().slurm().noteFailingStore(callerPid, id));
+        }
+        for (JobRow job : rows) {
             if (job.ended() != null) {
                 answer.addProperty("status", Objects.requireNonNullElse(job.status(), -1));
             } else if (job.home().equals(site.self()) && !job.processes().isEmpty()) {

@@ -88,6 +88,8 @@ public final class LocalVerbs implements VerbHandler {
             case "slurm-killed" -> SlurmVerbs.killed(member, caller);
             case "slurm-signal" -> SlurmVerbs.signal(member, caller);
             case "slurm-task-signal" -> SlurmVerbs.taskSignal(member, caller);
+            case "slurm-warned" -> SlurmVerbs.warned(member, caller);
+            case "slurm-commands" -> SlurmVerbs.commands();
             case "slurm-total-time" -> SlurmVerbs.totalTime(member, caller);
             case "slurm-status-file" -> SlurmVerbs.statusFile(member, caller);
             case "slurm-network" -> SlurmVerbs.network(member, caller);

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.member.socket.ApiJson;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.requeue.NetworkStarts;
 import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
 
@@ -63,6 +64,17 @@ final class SlurmVerbs {
     static JsonObject taskSignal(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
         return LocalReplies.ok(
                 "delays", new JsonPrimitive(jobsOf(member).slurm().delaysSignal(caller.pid(), caller.uid())));
+    }
+
+    /** Answers whether the job of a proxy or a holder has got the signal of --signal in an earlier allocation. */
+    static JsonObject warned(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        return LocalReplies.ok(
+                "warned", new JsonPrimitive(jobsOf(member).slurm().wasWarned(caller.pid())));
+    }
+
+    /** Answers whether the daemon finds Slurm's commands. Its PATH may differ from that of an administrator. */
+    static JsonObject commands() {
+        return LocalReplies.ok("found", new JsonPrimitive(SlurmController.isInstalled()));
     }
 
     /** Warns a proxy whose job may not get its total time. */

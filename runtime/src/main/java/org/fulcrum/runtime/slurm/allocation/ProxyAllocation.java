@@ -42,6 +42,16 @@ record ProxyAllocation(BatchProxy proxy) implements SlurmAllocation {
     }
 
     @Override
+    public boolean wasWarned() {
+        return proxy.wasWarned();
+    }
+
+    @Override
+    public boolean hasOwnIds() {
+        return proxy.hasOwnIds(JobUnits.parent());
+    }
+
+    @Override
     public boolean isSuspended() {
         return JobGroups.isFrozen(proxy.pid());
     }

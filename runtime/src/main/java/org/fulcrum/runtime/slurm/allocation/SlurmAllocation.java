@@ -40,6 +40,12 @@ public interface SlurmAllocation {
     /** Returns whether the proxy waits for the requeue if its script is stored. */
     boolean survivesStoring();
 
+    /** Returns whether this allocation has got the signal of {@code sbatch --signal}. */
+    boolean wasWarned();
+
+    /** Returns whether the site has given the job a PID namespace or a user namespace. */
+    boolean hasOwnIds();
+
     /** Returns whether Slurm has frozen the job. */
     boolean isSuspended();
 

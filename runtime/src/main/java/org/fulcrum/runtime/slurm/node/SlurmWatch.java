@@ -49,6 +49,7 @@ public final class SlurmWatch implements AutoCloseable {
     private final Set<String> undrainingJobs = ConcurrentHashMap.newKeySet();
     private volatile Optional<SlurmNode> node = Optional.empty();
     private volatile boolean isPresent;
+    private volatile boolean hasAnswer;
     private volatile boolean wantedDrain;
     private volatile List<String> jobIds = List.of();
     private volatile Instant closedSince = Instant.EPOCH;
@@ -84,6 +85,11 @@ public final class SlurmWatch implements AutoCloseable {
     /** Returns whether this machine is a node of Slurm. */
     public boolean isPresent() {
         return isPresent;
+    }
+
+    /** Returns whether Slurm's commands exist, and the controller has not answered yet. */
+    public boolean mayBecomePresent() {
+        return thread.isAlive() && !hasAnswer;
     }
 
     /** Returns the last state; empty until the controller has answered. */
@@ -135,14 +141,17 @@ public final class SlurmWatch implements AutoCloseable {
 
     private void run() {
         try {
-            while (true) {
+            // Until a configless slurmd has started, Slurm's commands fail. So the first pauses are short.
+            for (long absentMillis = MIN_INTERVAL_MILLIS;
+                    ;
+                    absentMillis = Math.min(2 * absentMillis, ABSENT_INTERVAL_MILLIS)) {
                 CompletableFuture<Void> due = nextRefresh;
                 nextRefresh = new CompletableFuture<>();
                 refresh();
                 due.complete(null);
                 long millis = isPresent
                         ? Math.max(MIN_INTERVAL_MILLIS, INTERVAL_MILLIS_PER_NODE * nodeCount.getAsInt())
-                        : ABSENT_INTERVAL_MILLIS;
+                        : absentMillis;
                 if (wakeUps.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
                     wakeUps.drainPermits();
                 }
@@ -186,6 +195,7 @@ public final class SlurmWatch implements AutoCloseable {
         }
         node = latest;
         isPresent = latest.isPresent();
+        hasAnswer = true;
     }
 
     /** Leaves the orders of people as they are. */

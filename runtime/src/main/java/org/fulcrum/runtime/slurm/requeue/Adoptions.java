@@ -15,12 +15,12 @@ import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
  * Gives a stored job to a new Slurm job of the same user, after its own Slurm job has ended. Each step can be repeated.
  * Thread-safe.
  */
-record Adoptions(SlurmContext context) {
+public record Adoptions(SlurmContext context) {
     /** The variable with which a user names the stored job. */
     static final String VARIABLE = "FULCRUM_RESUME";
 
     /** Returns how a user continues a job that Slurm no longer has. */
-    static String advice(Job job) {
+    public static String advice(Job job) {
         return "its user can continue it with `sbatch "
                 + (job.hasPeers() ? "--nodes=" + job.parts().size() + " " : "") + "--export=ALL," + VARIABLE + "="
                 + Job.wholeId(job.id()) + " --wrap=false` and the options for its CPUs, memory and time";
@@ -55,6 +55,7 @@ record Adoptions(SlurmContext context) {
                 return Optional.of("the part " + job.idOfPart(position) + " is not stored");
             }
             context.moves().storage().relabel(part.get(), jobIn(part.get()).withSlurmId(slurmId));
+            context.moves().storage().setCancelled(part.get(), false);
         }
         context.slurm().change(slurmId, now -> settings(job, now));
         return Optional.empty();
@@ -94,7 +95,7 @@ record Adoptions(SlurmContext context) {
         }
         if (own.filter(found -> StoredSlurmJobs.careFor(found) == StoredSlurmJobs.Care.END)
                 .isPresent()) {
-            return Optional.of("the stored job was cancelled, or has used up its time");
+            return Optional.of("the stored job has used up its time");
         }
         int nodes = Math.max(1, job.parts().size());
         return Optional.of("the stored job needs --nodes=" + nodes)

@@ -124,7 +124,16 @@ final class Arrival implements JobSteps {
             return pause();
         }
         if (isNewAllocation(job.get(), context.self())) {
-            return isFirstPart ? loadFirstPart(job.get()) : loadFurtherPart(job.get());
+            try {
+                return isFirstPart ? loadFirstPart(job.get()) : loadFurtherPart(job.get());
+            } catch (OperatorException e) {
+                if (e.code().equals(Obstacle.STORAGE.code())
+                        && context.tickets().requeueIfLate(job.get())) {
+                    LOG.warn(LogEvent.SLURM_FAILED, "job {} is requeued, and stays stored: {}", jobId, e.getMessage());
+                    return pause();
+                }
+                throw e;
+            }
         }
         // Without a handover, such a ticket stems from an arrival that has failed before its requeue.
         Ticket ticket = Ticket.of(job.get()).orElseThrow();

@@ -52,9 +52,35 @@ final class AwaitedJobs {
         }
         boolean expectsImage = mayBeProtected
                 || ticket.filter(found -> found.isOpen() || found.isProtected()).isPresent();
-        if (job.filter(found -> found.demands().nodeCount() > 1).isPresent()
+        try {
+            return find(
+                    slurmId,
+                    uid,
+                    job.filter(found -> found.demands().nodeCount() > 1).isPresent(),
+                    ticket);
+        } catch (StoreFailure e) {
+            if (!expectsImage) {
+                LOG.warn(
+                        LogEvent.SLURM_FAILED,
+                        "a requeued job without a handover starts again, without a search for its image: {}",
+                        e.getMessage());
+                if (ticket.isPresent()) {
+                    context.tickets().remove(slurmId, ticket.get().job(), false);
+                }
+                return Optional.empty();
+            }
+            if (job.isPresent() && context.tickets().requeueIfLate(job.get())) {
+                LOG.warn(LogEvent.SLURM_FAILED, "Slurm job {} is requeued: {}", slurmId, e.getMessage());
+            }
+            throw later(e);
+        }
+    }
+
+    private Optional<Awaited> find(String slurmId, int uid, boolean hasSeveralNodes, Optional<Ticket> ticket)
+            throws IOException, OperatorException, StoreFailure {
+        if (hasSeveralNodes
                 && ticket.map(Ticket::isOfRestart).orElse(true)
-                && discardLoneFirstPart(slurmId, uid, ticket, expectsImage)) {
+                && discardLoneFirstPart(slurmId, uid, ticket)) {
             return Optional.empty();
         }
         if (ticket.filter(Ticket::isOpen).isPresent()) {
@@ -68,10 +94,10 @@ final class AwaitedJobs {
         }
         // A controller that has crashed may have lost the ticket.
         List<StoreEntry> entries = protectedId.isPresent()
-                ? list(protectedId.get(), uid, true).stream()
+                ? list(protectedId.get(), uid).stream()
                         .filter(entry -> entry.user().uid() == uid)
                         .toList()
-                : entriesOf(slurmId, uid, expectsImage);
+                : entriesOf(slurmId, uid);
         Optional<StoreEntry> stored = entries.stream().filter(StoreEntry::isJob).findFirst();
         if (stored.isPresent()) {
             return Optional.of(new Awaited(stored.get().jobId(), protectedId.isPresent()));
@@ -96,9 +122,9 @@ final class AwaitedJobs {
      * Ends a protected job that has only an image of its first part, because it was requeued while it got its guards.
      * The further parts ran meanwhile, and have ended with their allocation. Returns false for any other job.
      */
-    private boolean discardLoneFirstPart(String slurmId, int uid, Optional<Ticket> ticket, boolean expectsImage)
-            throws IOException, OperatorException {
-        Optional<StoredJob> label = entriesOf(slurmId, uid, expectsImage).stream()
+    private boolean discardLoneFirstPart(String slurmId, int uid, Optional<Ticket> ticket)
+            throws IOException, OperatorException, StoreFailure {
+        Optional<StoredJob> label = entriesOf(slurmId, uid).stream()
                 .filter(StoreEntry::isJob)
                 .findFirst()
                 .flatMap(StoreEntry::label);
@@ -127,18 +153,37 @@ final class AwaitedJobs {
 
     /** Returns the job of a proxy whose script was killed, if that was the first step of its protection. */
     Optional<Awaited> afterKill(String slurmId, int uid) throws OperatorException {
-        return entriesOf(slurmId, uid, true).stream()
-                .filter(StoreEntry::isJob)
-                .findFirst()
-                .map(entry -> new Awaited(entry.jobId(), false));
+        try {
+            return entriesOf(slurmId, uid).stream()
+                    .filter(StoreEntry::isJob)
+                    .findFirst()
+                    .map(entry -> new Awaited(entry.jobId(), false));
+        } catch (StoreFailure e) {
+            throw later(e);
+        }
     }
 
-    /**
-     * Without {@code expectsImage}, a directory that cannot be read counts as empty, so that the job starts as it would
-     * without Fulcrum. After any other error than {@code not-now}, a proxy decides by the ticket alone, or gives up
-     * after 30 min.
-     */
-    private List<StoreEntry> list(String jobId, int uid, boolean expectsImage) throws OperatorException {
+    /** The checkpoint directory cannot be read. */
+    private static final class StoreFailure extends Exception {
+        private static final long serialVersionUID = 1;
+
+        StoreFailure(OperatorException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    /** After any other error than {@code not-now}, a proxy decides by the ticket alone, or gives up after 30 min. */
+    private OperatorException later(StoreFailure failure) {
+        if (!isStoreFailing.getAndSet(true)) {
+            LOG.warn(
+                    LogEvent.SLURM_FAILED,
+                    "a requeued job waits for the checkpoint directory, where it may be stored: {}",
+                    failure.getMessage());
+        }
+        return new OperatorException("not-now", "the job may be stored, but " + failure.getMessage());
+    }
+
+    private List<StoreEntry> list(String jobId, int uid) throws StoreFailure {
         try {
             List<StoreEntry> entries = context.images().entries(jobId);
             for (StoreEntry entry : entries) {
@@ -151,26 +196,13 @@ final class AwaitedJobs {
             isStoreFailing.set(false);
             return entries;
         } catch (OperatorException e) {
-            if (!expectsImage) {
-                LOG.warn(
-                        LogEvent.SLURM_FAILED,
-                        "a requeued job without a handover starts again, without a search for its image: {}",
-                        e.getMessage());
-                return List.of();
-            }
-            if (!isStoreFailing.getAndSet(true)) {
-                LOG.warn(
-                        LogEvent.SLURM_FAILED,
-                        "a requeued job waits for the checkpoint directory, where it may be stored: {}",
-                        e.getMessage());
-            }
-            throw new OperatorException("not-now", "the job may be stored, but " + e.getMessage());
+            throw new StoreFailure(e);
         }
     }
 
     /** The youngest job is first. */
-    private List<StoreEntry> entriesOf(String slurmId, int uid, boolean expectsImage) throws OperatorException {
-        return list("", uid, expectsImage).stream()
+    private List<StoreEntry> entriesOf(String slurmId, int uid) throws StoreFailure {
+        return list("", uid).stream()
                 .filter(entry -> entry.label()
                         .map(StoredJob::job)
                         .filter(job -> job.slurmId().equals(slurmId) && job.uid() == uid && job.position() == 0)

@@ -49,6 +49,8 @@ record RequeueCheck(
         boolean startsSteps,
         boolean keepsOutput) {
     private static final String ADVICE = "; next time, submit it with FULCRUM_NETWORK=on";
+    static final String OWN_IDS =
+            "has a PID or user namespace from Slurm, in which its proxy cannot follow a handover; remove CLONE_NEWPID and CLONE_NEWUSER from namespace.yaml";
     private static final String RUNS_SRUN = "has a running srun";
     private static final String AS_GUESTS = "; its processes can still move as guests";
 
@@ -80,6 +82,9 @@ record RequeueCheck(
                         Obstacle.SLURM.blocker(
                                 "has no batch script with Fulcrum's proxy on this node; see docs/administrators/slurm.md"),
                         AS_GUESTS));
+        if (proxy.hasOwnIds()) {
+            throw refusal(job, OWN_IDS);
+        }
         if (proxy.isSuspended()) {
             throw refusal(job, ObstacleKind.SUSPENDED.blocker("is suspended"), "");
         }
@@ -132,9 +137,7 @@ record RequeueCheck(
         String script = job.isPart() ? "" : context.script(settings, job.slurmId());
         boolean startsSteps = lastStepSeconds != 0
                 || HandoverWarnings.containsSrun(script)
-                || Ticket.of(slurmJob)
-                        .filter(ticket -> ticket.flags().contains(Ticket.Flag.STEPS))
-                        .isPresent();
+                || Ticket.has(slurmJob, Ticket.Flag.STEPS);
         if (startsSteps && !proxy.variable(STEP_MANAGER).isEmpty() && !script.contains(STEP_MANAGER)) {
             throw refusal(
                     job,
@@ -193,6 +196,7 @@ record RequeueCheck(
             SlurmContext context, SlurmJob job, SlurmAllocation proxy, int parts, SlurmSettings settings) {
         return obstacle(job, parts, context.clock().epochMillis())
                 .map(Reason::text)
+                .or(() -> Optional.of(OWN_IDS).filter(_ -> proxy.hasOwnIds()))
                 .or(() -> settingsObstacle(proxy, true, settings))
                 .or(() -> Optional.of("cannot hibernate while its srun runs" + ADVICE)
                         .filter(_ -> parts == 0

@@ -375,7 +375,7 @@ public final class Requeues implements JobTransport {
     }
 
     private static OperatorException moving(Job job) {
-        return new OperatorException("not-now", "job " + job.id() + " is moving already");
+        return new OperatorException("not-now", "job " + job.label() + " is moving already");
     }
 
     private static MoveResult refusal(Verdict verdict) {
@@ -407,6 +407,12 @@ public final class Requeues implements JobTransport {
         }
         if (check.startsSteps()) {
             ticket = ticket.with(Ticket.Flag.STEPS);
+        }
+        // A new round has a signal of its own. The signal of a preemption is not that of the time limit.
+        if (cause != MoveCause.OVERDUE
+                && (Ticket.has(check.slurmJob(), Ticket.Flag.WARNED)
+                        || check.proxy().wasWarned() && !check.slurmJob().isPreempted())) {
+            ticket = ticket.with(Ticket.Flag.WARNED);
         }
         return cause == MoveCause.OVERDUE
                 ? ticket.withTime(

@@ -34,6 +34,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.NetworkChoice;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
+import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.fulcrum.runtime.slurm.requeue.ticket.TotalTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -264,6 +265,18 @@ public final class SlurmJobs {
         }
     }
 
+    /** Answers a proxy or a holder that has got a signal. The signals of a cancellation or a preemption must pass. */
+    public boolean wasWarned(int pid) throws OperatorException {
+        try {
+            return context.slurm()
+                    .job(proxyOf(pid).slurmId())
+                    .filter(job -> job.isRunning() && !job.isPreempted() && Ticket.has(job, Ticket.Flag.WARNED))
+                    .isPresent();
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
     /** Returns why the job of a proxy that starts may not get its total time. Asks the controller. */
     public Optional<String> checkTotalTime(int pid, int uid) throws OperatorException {
         SlurmAllocation proxy = proxyOf(pid);
@@ -323,6 +336,14 @@ public final class SlurmJobs {
         }
     }
 
+    /** Follows the question of a proxy whose job no node reports, while the checkpoint directory fails. */
+    public void noteFailingStore(int pid, String jobId) {
+        context.local()
+                .allocationOf(pid)
+                .filter(allocation -> allocation.awaits(jobId))
+                .ifPresent(allocation -> arrivals.note(jobId, allocation.slurmId()));
+    }
+
     /**
      * Returns whether a process is the holder of a further part that does not run here, and resumes that part if it is
      * stored. Asks no other node, because each holder asks twice per second.
@@ -344,8 +365,8 @@ public final class SlurmJobs {
         if (rooms.waitOf(job).isPresent()) {
             throw new OperatorException(
                     "not-now",
-                    "job " + job.id() + " continues untouched until Slurm has room; `fulcrum undrain " + context.self()
-                            + "` ends its wait");
+                    "job " + job.label() + " continues untouched until Slurm has room; `fulcrum undrain "
+                            + context.self() + "` ends its wait");
         }
         Requeue requeue = requeues.of(job.id())
                 .filter(_ -> context.moves().beforeFreeze(job, () -> true).isEmpty()

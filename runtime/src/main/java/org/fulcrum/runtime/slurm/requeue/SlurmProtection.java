@@ -83,6 +83,9 @@ public final class SlurmProtection {
         }
         SlurmAllocation proxy =
                 context.local().allocationOf(job).orElseThrow(() -> new IOException("its proxy has ended"));
+        if (proxy.hasOwnIds()) {
+            throw new IOException("it " + RequeueCheck.OWN_IDS);
+        }
         SlurmJob slurmJob = context.slurm()
                 .job(job.slurmId())
                 .filter(found -> found.owner().uid() == job.uid())

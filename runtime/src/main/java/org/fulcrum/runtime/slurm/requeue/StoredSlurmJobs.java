@@ -4,6 +4,8 @@ import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
@@ -19,11 +22,13 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.lifecycle.JobStatus;
 import org.fulcrum.runtime.lifecycle.StepResult;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.BatchProxy;
+import org.fulcrum.runtime.slurm.JobAccounting;
 import org.fulcrum.runtime.slurm.LatestAnswer;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.requeue.ticket.KeptRooms;
@@ -53,12 +58,14 @@ public final class StoredSlurmJobs {
         RELEASE,
         /** Slurm has requeued a protected job. */
         REOPEN,
-        /** Somebody has cancelled the job in Slurm, or a job that has died has reached its time limit. */
+        /** Somebody has cancelled the job in Slurm. Its image stays for a day, in case that was a mistake. */
+        CANCEL,
+        /** A job that has died has reached its time limit, or the day after a cancellation is over. */
         END
     }
 
     private final SlurmContext context;
-    /** The Slurm jobs that have a ticket or several nodes, by their ids. */
+    /** The Slurm jobs that have a ticket or several nodes, and the tasks of arrays, by their ids. */
     private final LatestAnswer<Map<String, SlurmJob>> withTickets;
 
     StoredSlurmJobs(SlurmContext context) {
@@ -67,8 +74,9 @@ public final class StoredSlurmJobs {
                 context.ports().workers(),
                 "slurm queue",
                 () -> context.slurm().jobs("--states=all").stream()
-                        .filter(job ->
-                                Ticket.of(job).isPresent() || job.demands().nodeCount() > 1)
+                        .filter(job -> Ticket.of(job).isPresent()
+                                || job.demands().nodeCount() > 1
+                                || job.handle().matches("\\d+_\\d+"))
                         .collect(Collectors.toMap(SlurmJob::id, job -> job, (first, _) -> first, LinkedHashMap::new)),
                 Duration.ofSeconds(2),
                 context.clock()::nanos);
@@ -113,9 +121,29 @@ public final class StoredSlurmJobs {
         return found.owner().uid() == job.uid() && startMillis != 0 && startMillis <= job.startedMillis();
     }
 
-    /** Returns the id of a stored job as squeue shows it, such as {@code 20_1}. Without an answer, returns the id. */
+    /** Returns the id of a job as squeue shows it, such as {@code 20_1}. Without an answer, returns the id. */
     public String handleOf(String slurmId) {
-        return known().map(all -> all.get(slurmId)).map(SlurmJob::handle).orElse(slurmId);
+        return handles().apply(slurmId);
+    }
+
+    /** Like {@link #handleOf}, for many jobs. Asks the controller at most once. */
+    public UnaryOperator<String> handles() {
+        Map<String, SlurmJob> all = known().orElse(Map.of());
+        return id -> Optional.ofNullable(all.get(id)).map(SlurmJob::handle).orElse(id);
+    }
+
+    /** Works like {@link JobAccounting#totals}, but returns nothing if Slurm has not answered after 3 s. */
+    public Map<String, JobAccounting.Total> totals(Map<String, Long> startSeconds) {
+        return startSeconds.isEmpty()
+                ? Map.of()
+                : new LatestAnswer<>(
+                                context.ports().workers(),
+                                "slurm accounting",
+                                () -> new JobAccounting(context.slurm()).totals(startSeconds),
+                                Duration.ZERO,
+                                context.clock()::nanos)
+                        .get(ANSWER_TIMEOUT.multipliedBy(2))
+                        .orElse(Map.of());
     }
 
     /** Returns a function that describes what a stored job waits for. Asks the controller at most once. */
@@ -132,8 +160,7 @@ public final class StoredSlurmJobs {
 
     private static String describe(SlurmJob job) {
         if (job.isOver()) {
-            return "it has ended in Slurm as " + job.state()
-                    + (careFor(job) == Care.END ? "" : "; see `fulcrum resume`");
+            return "it has ended in Slurm as " + job.state() + (isEnded(job) ? "" : "; see `fulcrum resume`");
         }
         if (job.isAllocated()) {
             return "Slurm has started it on " + job.nodeList();
@@ -172,7 +199,10 @@ public final class StoredSlurmJobs {
     static Care careFor(SlurmJob job) {
         Optional<Ticket.State> state = Ticket.of(job).map(Ticket::state);
         boolean hasDied = state.equals(Optional.of(Ticket.State.PROTECTED));
-        if (job.state().equals("CANCELLED") || hasDied && job.state().matches("TIMEOUT|DEADLINE")) {
+        if (job.state().equals("CANCELLED")) {
+            return Care.CANCEL;
+        }
+        if (hasDied && job.state().matches("TIMEOUT|DEADLINE")) {
             return Care.END;
         }
         if (!job.isPending() || !job.reservation().isEmpty() && !KeptRooms.has(job)) {
@@ -183,26 +213,51 @@ public final class StoredSlurmJobs {
                 : state.equals(Optional.of(Ticket.State.STORED)) ? Care.QUEUE : Care.NONE;
     }
 
+    private static boolean isEnded(SlurmJob job) {
+        return careFor(job) == Care.CANCEL || careFor(job) == Care.END;
+    }
+
     private Care careNow(SlurmJob job) {
         return KeptRooms.hasExpired(job, context.clock().epochMillis()) ? Care.RELEASE : careFor(job);
     }
 
     /** Reports the stored jobs that need care to the controller. One node of the site calls this after each listing. */
-    public void observe(List<Job> stored) {
+    public void observe(List<StoreEntry> entries) {
+        Set<String> outdated = new HashSet<>();
+        List<Job> stored = new ArrayList<>();
+        for (StoreEntry entry : entries) {
+            Optional<Job> job = entry.label().map(StoredJob::job).filter(Job::isOfSlurm);
+            if (!entry.isCancelled()) {
+                job.ifPresent(stored::add);
+            } else if (hasExpired(entry)) {
+                job.map(Job::id).ifPresent(outdated::add);
+            }
+        }
         Map<String, SlurmJob> all = stored.isEmpty() ? Map.of() : known().orElse(Map.of());
-        Set<String> outdated = stored.stream()
+        stored.stream()
                 .filter(job -> find(all, job)
-                        .map(this::careNow)
-                        .filter(care -> care == Care.END || care != Care.NONE && job.position() == 0)
+                        .filter(found -> isEnded(found) || careNow(found) != Care.NONE && job.position() == 0)
                         .isPresent())
-                .map(Job::id)
-                .collect(Collectors.toSet());
+                .forEach(job -> outdated.add(job.id()));
         context.controller().observe(facts -> facts.withOutdatedInSlurm(outdated));
+    }
+
+    private boolean hasExpired(StoreEntry cancelled) {
+        return context.clock().epochMillis() - cancelled.changedMillis() > StoreEntry.CANCELLED_AGE.toMillis();
     }
 
     StepResult tend(JobStatus status) {
         try {
-            tend(status.image().flatMap(StoreEntry::label).orElseThrow().job());
+            StoreEntry image = status.image().orElseThrow();
+            if (!image.isCancelled()) {
+                tend(image);
+            } else if (context.images()
+                    .imageOf(status.id())
+                    .filter(StoreEntry::isCancelled)
+                    .filter(this::hasExpired)
+                    .isPresent()) {
+                context.images().end(status.id(), SIGTERM);
+            }
             return StepResult.DONE;
         } catch (IOException | OperatorException e) {
             LOG.debug("job {} stays as it is", status.id(), e);
@@ -211,9 +266,14 @@ public final class StoredSlurmJobs {
     }
 
     /** Asks again, because the list may be seconds old. */
-    private void tend(Job job) throws IOException, OperatorException {
+    private void tend(StoreEntry image) throws IOException, OperatorException {
+        Job job = image.label().orElseThrow().job();
         Optional<SlurmJob> found = ask(job);
         switch (found.map(this::careNow).orElse(Care.NONE)) {
+            case CANCEL -> {
+                removeRoom(found.orElseThrow());
+                context.moves().storage().setCancelled(image, true);
+            }
             case END -> {
                 removeRoom(found.orElseThrow());
                 context.images().end(job.id(), SIGTERM);
@@ -224,7 +284,7 @@ public final class StoredSlurmJobs {
                         .queue(found.orElseThrow(), found.flatMap(Ticket::of).orElseThrow());
             case REOPEN -> {
                 if (context.tickets().reopen(job.slurmId(), job.parts())) {
-                    tend(job);
+                    tend(image);
                 }
             }
             case NONE -> {}
@@ -295,7 +355,7 @@ public final class StoredSlurmJobs {
         if (!isRecordOf(job, before) || before.isOver() && Ticket.of(before).isEmpty()) {
             throw forgotten(job);
         }
-        if (before.isOver() && careFor(before) != Care.END) {
+        if (before.isOver() && !isEnded(before)) {
             context.slurm().requeueEnded(before);
         }
         boolean unusedReopened = context.tickets().reopen(job.slurmId(), job.parts());

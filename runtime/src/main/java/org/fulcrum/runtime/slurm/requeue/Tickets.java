@@ -146,6 +146,22 @@ record Tickets(SlurmController slurm, NodeClock clock) {
                         .orElse(List.of()));
     }
 
+    /**
+     * Requeues a job that has waited too long in its allocation for the checkpoint directory. In the queue, it uses up
+     * no time, and blocks no node. Returns whether this has happened.
+     */
+    boolean requeueIfLate(SlurmJob job) throws IOException {
+        boolean isLate = job.isRunning()
+                && clock.epochMillis() - job.times().startSeconds() * 1000 > Arrival.TIMEOUT.toMillis()
+                && Ticket.of(job)
+                        .map(ticket -> ticket.state() != Ticket.State.MOVING && job.restarts() > ticket.restarts())
+                        .orElse(true);
+        if (isLate) {
+            slurm.requeue(job, false);
+        }
+        return isLate;
+    }
+
     /** A node refuses a job that starts in the second of its requeue, as if its credential were the revoked one. */
     void awaitNextSecond() {
         clock.sleep(Duration.ofSeconds(1));

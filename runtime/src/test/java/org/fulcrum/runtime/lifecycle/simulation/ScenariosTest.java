@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
+import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
 import org.junit.jupiter.api.Test;
@@ -138,6 +139,39 @@ class ScenariosTest {
             cluster.slurm.type("scancel", job.slurmId);
 
             assertTrue(cluster.time.runUntil(60_000, () -> !cluster.store.has(job.partId(1))));
+        }
+    }
+
+    @Test
+    void imageOfACancelledJobStaysForADay() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, false);
+            cluster.move(first(job), Job.STORAGE);
+            cluster.time.run(40_000);
+            cluster.slurm.type("scancel", job.slurmId);
+            assertTrue(cluster.time.runUntil(60_000, () -> !cluster.store.has(job.id)));
+            VirtualStore.Image image = cluster.store.of(job.id).iterator().next();
+
+            image.cancelledMillis -= StoreEntry.CANCELLED_AGE.toMillis() - 120_000;
+            cluster.time.run(60_000);
+            assertEquals(1, cluster.store.of(job.id).size());
+            assertTrue(cluster.time.runUntil(
+                    120_000, () -> cluster.store.of(job.id).isEmpty()));
+        }
+    }
+
+    @Test
+    void storedJobWaitsInTheQueueWhileTheCheckpointDirectoryFails() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = start(cluster, 1, false);
+            cluster.move(first(job), Job.STORAGE);
+            cluster.time.run(40_000);
+            cluster.store.silentUntil = cluster.time.millis() + 600_000;
+            cluster.slurm.type("scontrol", "release", job.slurmId);
+
+            assertTrue(cluster.time.runUntil(
+                    120_000, () -> cluster.slurm.model.report(job.slurmId).restarts() == 2));
+            assertSurvives(cluster, job);
         }
     }
 

@@ -182,6 +182,8 @@ final class VirtualProxy implements SlurmAllocation {
         if (cluster.store.has(id)) {
             if (machine.reachesStore()) {
                 daemon.lifecycle.slurm().noteProxy(pid, id, slurmId());
+            } else {
+                daemon.lifecycle.slurm().noteFailingStore(pid, id);
             }
             return false;
         }
@@ -261,6 +263,16 @@ final class VirtualProxy implements SlurmAllocation {
     @Override
     public boolean survivesStoring() {
         return true;
+    }
+
+    @Override
+    public boolean wasWarned() {
+        return false;
+    }
+
+    @Override
+    public boolean hasOwnIds() {
+        return false;
     }
 
     @Override

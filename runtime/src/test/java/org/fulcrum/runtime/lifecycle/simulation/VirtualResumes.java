@@ -160,6 +160,19 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
     }
 
     @Override
+    public void setCancelled(StoreEntry entry, boolean isCancelled) throws OperatorException {
+        try {
+            daemon.reachStore();
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.STORAGE.code(), Failures.describe(e));
+        }
+        daemon.cluster
+                .store
+                .get(entry.name())
+                .ifPresent(image -> image.cancelledMillis = isCancelled ? daemon.cluster.time.epochMillis() : 0);
+    }
+
+    @Override
     public void release(StoreEntry entry) {
         throw new UnsupportedOperationException("each simulated machine returns");
     }

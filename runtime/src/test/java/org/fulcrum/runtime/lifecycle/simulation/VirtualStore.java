@@ -29,6 +29,9 @@ final class VirtualStore {
         /** Whether the old home does not know the end of its hibernation yet. */
         boolean isUnconfirmed;
 
+        /** When the job was marked as cancelled; 0 if it is not. */
+        long cancelledMillis;
+
         private Image(String name, ImageLease lease) {
             this.name = name;
             this.lease = lease;
@@ -78,8 +81,12 @@ final class VirtualStore {
             return new StoreEntry(
                     name,
                     USER,
-                    0,
-                    List.of(lease.fileName(), label.isPresent() ? "label" : "", isUnconfirmed ? "unconfirmed" : ""),
+                    cancelledMillis,
+                    List.of(
+                            lease.fileName(),
+                            cancelledMillis == 0 ? "" : "cancelled",
+                            label.isPresent() ? "label" : "",
+                            isUnconfirmed ? "unconfirmed" : ""),
                     label,
                     "",
                     "",
@@ -88,6 +95,7 @@ final class VirtualStore {
 
         boolean isStored() {
             return label.isPresent()
+                    && cancelledMillis == 0
                     && (lease.stage() == ImageLease.Stage.STORED || lease.stage() == ImageLease.Stage.TAKEN);
         }
     }

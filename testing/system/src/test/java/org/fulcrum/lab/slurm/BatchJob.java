@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Lab;
@@ -85,9 +86,15 @@ final class BatchJob implements AutoCloseable {
     /** Returns fields of {@code squeue --Format}, separated by spaces. */
     String field(String... names) {
         String format = Stream.of(names).map(name -> name + ":@").collect(Collectors.joining(","));
-        return shell(lab, "n3", "squeue -h -t all -j " + id + " -O " + format)
-                .replace('@', ' ')
-                .strip();
+        String[] values =
+                shell(lab, "n3", "squeue -h -t all -j " + id + " -O " + format).split("@", -1);
+        // Older releases print the status of wait(2).
+        int code = List.of(names).indexOf("exit_code");
+        if (code >= 0 && code < values.length && values[code].matches("\\d+")) {
+            int status = Integer.parseInt(values[code]);
+            values[code] = (status >> 8) + ":" + (status & 0x7f);
+        }
+        return String.join(" ", values).strip();
     }
 
     void awaitFields(String expected, String... names) {

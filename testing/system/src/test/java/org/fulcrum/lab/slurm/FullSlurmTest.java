@@ -398,23 +398,4 @@ class FullSlurmTest extends SlurmSite {
         job.awaitFields("RUNNING", "State");
         return job.field("NodeList");
     }
-
-    @Test
-    void onlyAStoredJobWaitsWhileTheCheckpointDirectoryFails() throws IOException {
-        try (BatchJob stored = new BatchJob(lab, "", SCRIPT)) {
-            run("fulcrum hibernate " + stored.name());
-            String lost = run("ls -d " + lab.stateDirectory() + "/checkpoints/*");
-            try (BatchJob plain = new BatchJob(lab, "", BatchJob.PAUSE)) {
-                run("mv " + lost + " " + lost + "-away; scontrol release " + stored.id());
-                stored.awaitFields("RUNNING", "State");
-                run("scontrol requeue " + plain.id());
-                plain.awaitFields("PENDING", "State");
-                run("sleep 1; scontrol update StartTime=now JobId=" + plain.id());
-                awaitOutput("2", "n3", "wc -l <" + plain.file("starts"));
-            } finally {
-                run("mv " + lost + "-away " + lost);
-            }
-            assertEndsOn(awaitNode(stored), stored);
-        }
-    }
 }

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,31 +25,47 @@ import org.fulcrum.runtime.slurm.model.ModelCommands;
 import org.fulcrum.runtime.slurm.model.ModelScheduler;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.StartsSlurm;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the same commands against the Slurm of a lab and against the model that the simulation uses. */
+/** Runs the same commands against three releases of Slurm and against the model that the simulation uses. */
 @SecondTier
 @Tag("lab")
 @Tag("runtime.slurm")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @StartsSlurm
+@ParameterizedClass
+@EnumSource
 class SlurmContractTest {
     private static final SlurmController.Reservation ON_N2 =
             new SlurmController.Reservation("contract", "n2", "all", 0, 0, "30", true);
 
     enum Target {
-        MODEL,
-        LAB
+        MODEL(""),
+        SLURM_22_05("22.05"),
+        SLURM_24_11("24.11"),
+        SLURM_26_05("26.05");
+
+        final String release;
+
+        Target(String release) {
+            this.release = release;
+        }
     }
 
-    private final Lab lab = Lab.upWithArguments("t-slurm-contract", "--slurm", "--nodes", "2");
+    @Parameter
+    Target target = Target.MODEL;
+
+    private Optional<Lab> lab = Optional.empty();
     private final ModelScheduler model =
             new ModelScheduler(List.of("n1", "n2"), System::currentTimeMillis, new SleepingScripts());
     private SlurmLink link = new ModelCommands(model);
@@ -65,7 +83,7 @@ class SlurmContractTest {
         }
     }
 
-    private record LabLink(Lab lab) implements SlurmLink {
+    private record LabLink(Lab lab, int release) implements SlurmLink {
         @Override
         public String run(List<String> words) throws SlurmException {
             Lab.CommandResult result = lab.exec(
@@ -80,7 +98,7 @@ class SlurmContractTest {
 
         @Override
         public List<SlurmJob> jobs(String... options) throws SlurmException {
-            List<String> fields = SlurmJob.fields(0);
+            List<String> fields = SlurmJob.fields(release);
             return run(Stream.concat(
                                     Stream.of("squeue", "--noheader", "--Format=" + String.join(":|,", fields) + ":|"),
                                     Stream.of(options))
@@ -94,9 +112,18 @@ class SlurmContractTest {
         }
     }
 
-    private SlurmController use(Target target) {
-        link = target == Target.LAB ? new LabLink(lab) : new ModelCommands(model);
-        return new SlurmController(link);
+    /** The labs have no daemons of Fulcrum. */
+    @BeforeParameterizedClassInvocation(injectArguments = false)
+    void up() {
+        if (target != Target.MODEL) {
+            lab = Optional.of(Lab.upWithArguments(
+                    "t-slurm-contract",
+                    Map.of("FULCRUM_LAB_NODE_COMMAND", "true"),
+                    "--slurm=" + target.release,
+                    "--nodes",
+                    "2"));
+            link = new LabLink(lab.get(), Integer.parseInt(target.release.replace(".", "")));
+        }
     }
 
     @AfterEach
@@ -109,9 +136,9 @@ class SlurmContractTest {
         slurm.removeReservation(ON_N2.name());
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation(injectArguments = false)
     void down() {
-        lab.close();
+        lab.ifPresent(Lab::close);
     }
 
     private SlurmJob read(String id) {
@@ -148,10 +175,9 @@ class SlurmContractTest {
         return await(job.id(), SlurmJob::isPending);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void requeueCountsARestartAndDelaysTheJob(Target target) throws IOException {
-        SlurmController slurm = use(target);
+    @Test
+    void requeueCountsARestartAndDelaysTheJob() throws IOException {
+        SlurmController slurm = new SlurmController(link);
         SlurmJob job =
                 await(requeued(slurm, false).id(), found -> found.reason().equals("BeginTime"));
 
@@ -164,10 +190,9 @@ class SlurmContractTest {
                         job.times().limitMinutes()));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void requeueOfAWaitingJobChangesNothing(Target target) throws IOException {
-        SlurmController slurm = use(target);
+    @Test
+    void requeueOfAWaitingJobChangesNothing() throws IOException {
+        SlurmController slurm = new SlurmController(link);
         SlurmJob job = requeued(slurm, false);
 
         slurm.requeue(job, true);
@@ -175,10 +200,9 @@ class SlurmContractTest {
         assertEquals(1, read(job.id()).restarts());
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void heldJobStartsInItsReservationAfterItsRelease(Target target) throws IOException {
-        SlurmController slurm = use(target);
+    @Test
+    void heldJobStartsInItsReservationAfterItsRelease() throws IOException {
+        SlurmController slurm = new SlurmController(link);
         SlurmJob job = requeued(slurm, true);
         slurm.reserve(ON_N2);
         assertThrows(SlurmException.class, () -> slurm.reserve(ON_N2));
@@ -196,10 +220,9 @@ class SlurmContractTest {
         assertTrue(read(job.id()).isRunning());
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void runningJobTakesANewEndButNoNewStart(Target target) throws IOException {
-        SlurmController slurm = use(target);
+    @Test
+    void runningJobTakesANewEndButNoNewStart() throws IOException {
+        SlurmController slurm = new SlurmController(link);
         SlurmJob job = start();
 
         assertThrows(SlurmException.class, () -> slurm.update(job, "StartTime=now"));
@@ -207,10 +230,9 @@ class SlurmContractTest {
         assertEquals(20, read(job.id()).times().limitMinutes());
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void cancelledJobIsNotRequeued(Target target) throws IOException {
-        SlurmController slurm = use(target);
+    @Test
+    void cancelledJobIsNotRequeued() throws IOException {
+        SlurmController slurm = new SlurmController(link);
         SlurmJob job = start();
         slurm.cancel(job.id());
         await(job.id(), SlurmJob::isOver);
@@ -220,10 +242,9 @@ class SlurmContractTest {
         assertEquals("CANCELLED", read(job.id()).state());
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void drainedNodeGetsNoJob(Target target) throws IOException {
-        SlurmController slurm = use(target);
+    @Test
+    void drainedNodeGetsNoJob() throws IOException {
+        SlurmController slurm = new SlurmController(link);
         slurm.drain("n1", "repair");
         try {
             assertEquals("repair", slurm.node("n1").orElseThrow().reason());

@@ -171,7 +171,7 @@ class SlurmHandoverTest extends SlurmSite {
             release();
             Lab.CommandResult unusedResult = move.join();
 
-            job.awaitFields("FAILED " + (5 << 8), "State", "exit_code");
+            job.awaitFields("FAILED 5:0", "State", "exit_code");
             assertEquals(job.id(), job.text("starts"));
         }
     }
@@ -244,7 +244,7 @@ class SlurmHandoverTest extends SlurmSite {
             runtime.awaitEnd();
             try {
                 job.resume();
-                job.awaitFields("FAILED " + (5 << 8), "State", "exit_code");
+                job.awaitFields("FAILED 5:0", "State", "exit_code");
             } finally {
                 runtime.start("n1", "n3");
             }

@@ -21,7 +21,11 @@ class SlurmNextStartTest extends SlurmSite {
     private final String inputs;
 
     SlurmNextStartTest() {
-        super("t-slurm-next");
+        this("t-slurm-next");
+    }
+
+    SlurmNextStartTest(String name, String... options) {
+        super(name, options);
         inputs = lab.stateDirectory() + "/inputs";
     }
 
@@ -135,6 +139,64 @@ class SlurmNextStartTest extends SlurmSite {
             }
             assertFalse(Files.exists(job.file("rival")));
             assertUntouched(job);
+        }
+    }
+
+    @Test
+    void jobThatMustNotBeRequeuedBlocksAReboot() throws IOException {
+        try (Closeable _ = configureNode("n1", "reboot.command=false");
+                BatchJob job = new BatchJob(lab, "-t 20 -x n2,n3 --no-requeue", SCRIPT)) {
+            assertContains("submitted with --no-requeue", attempt("fulcrum reboot n1 --hibernate --plan"));
+            run("scontrol update JobId=" + job.id() + " Requeue=1");
+            assertContains("(storage)", run("fulcrum reboot n1 --hibernate --plan"));
+            assertUntouched(job);
+        }
+    }
+
+    @Test
+    void neitherAPartitionLimitNorAnOldDependencyDelaysTheJob() throws IOException {
+        String first = run("sbatch --parsable -o /dev/null --wrap true");
+        try (BatchJob job = new BatchJob(lab, "-p short -t 50 -d afterok:" + first, SCRIPT)) {
+            try {
+                run("scontrol update PartitionName=short MaxTime=10");
+                job.migrate("n2").requireSuccess();
+            } finally {
+                run("scontrol update PartitionName=short MaxTime=60");
+            }
+            assertEndsOn("n2", job);
+        }
+    }
+
+    @Test
+    void jobInAReservationStays() throws IOException {
+        run("scontrol create reservation ReservationName=course Nodes=n1 Accounts=lab StartTime=now Duration=60");
+        try (BatchJob job = new BatchJob(lab, "-t 20 --reservation course", SCRIPT)) {
+            assertContains("runs in the reservation course", job.migrate("n2").errors());
+        } finally {
+            run("scontrol delete ReservationName=course");
+        }
+    }
+
+    @Test
+    void onlyAStoredJobWaitsWhileTheCheckpointDirectoryFails() throws IOException {
+        try (BatchJob stored = new BatchJob(lab, "-x n2,n3", SCRIPT)) {
+            run("fulcrum hibernate " + stored.name());
+            String store = run("ls -d " + lab.stateDirectory() + "/checkpoints/*");
+            try (BatchJob plain = new BatchJob(lab, "", BatchJob.PAUSE)) {
+                BatchJob.shell(lab, "n1", "mount -t tmpfs -o mode=755 unmounted " + store);
+                run("scontrol release " + stored.id());
+                stored.awaitFields("RUNNING", "State");
+                awaitOutput("1", "n1", "fulcrum status | grep -c 'not mounted'");
+                run("scontrol requeue " + plain.id());
+                plain.awaitFields("PENDING", "State");
+                run("sleep 1; scontrol update StartTime=now JobId=" + plain.id());
+                awaitOutput("2", "n3", "wc -l <" + plain.file("starts"));
+                stored.awaitFields("PENDING 2", "State", "RestartCnt");
+            } finally {
+                BatchJob.shell(lab, "n1", "umount " + store);
+            }
+            run("sleep 1; scontrol update StartTime=now JobId=" + stored.id());
+            assertEndsOn("n1", stored);
         }
     }
 

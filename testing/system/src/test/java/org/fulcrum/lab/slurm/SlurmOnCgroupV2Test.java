@@ -28,7 +28,7 @@ class SlurmOnCgroupV2Test {
             (while sleep 20; do cd /var/lib/fulcrum-lab/lab && cp --parents job/* */*.log %s || :; done) 2>/dev/null &
             export FULCRUM_JAVA_HOME=%s FULCRUM_LAB_WARM_UP=no FULCRUM_LAB_SLOWDOWN=5
             lab=%s/testing/lab/lab.sh
-            $lab up --slurm --nodes 2 2>/tmp/up || { cat /tmp/up; tail /var/log/fulcrum-lab/lab/*/*.log; exit 1; }
+            $lab up --slurm --no-accounting --nodes 2 2>/tmp/up || { cat /tmp/up; tail /var/log/fulcrum-lab/lab/*/*.log; exit 1; }
             install -d -m 777 /var/lib/fulcrum-lab/lab/job
             cd /var/lib/fulcrum-lab/lab/job
             $lab exec n2 -- sh -exc '

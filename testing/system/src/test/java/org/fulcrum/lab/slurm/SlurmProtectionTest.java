@@ -67,7 +67,7 @@ class SlurmProtectionTest extends SlurmSite {
 
     private static void assertRanOnce(BatchJob job) throws IOException {
         job.resume();
-        job.awaitFields("FAILED " + (5 << 8), "State", "exit_code");
+        job.awaitFields("FAILED 5:0", "State", "exit_code");
         assertEquals(List.of(job.id(), "3", ""), List.of(job.text("starts"), job.text("sum"), job.text("traps")));
         assertEquals(
                 List.of("1", "2"),
@@ -300,7 +300,7 @@ class SlurmProtectionTest extends SlurmSite {
             assertContains(job.name(), run("fulcrum jobs --state running"));
             assertFalse(job.field("admin_comment").contains("fulcrum:job"));
             job.resume();
-            job.awaitFields("FAILED " + (5 << 8), "State", "exit_code");
+            job.awaitFields("FAILED 5:0", "State", "exit_code");
         }
     }
 

@@ -91,7 +91,12 @@ abstract class SlurmSite {
             awaitOutput("", node, "find /sys/fs/cgroup -maxdepth 2 -name 'fulcrum-slurm-*'");
         }
         run("fulcrum undrain n1");
-        awaitOutput("idle", "n3", "sinfo -h -o %t; squeue -h; ls " + lab.stateDirectory() + "/checkpoints/*");
+        // The image of a cancelled job would stay for a day.
+        awaitOutput(
+                "idle",
+                "n3",
+                "sinfo -h -o %t; squeue -h; cd " + lab.stateDirectory()
+                        + "/checkpoints/*; ls */cancelled 2>/dev/null | sed 's/-[^-]*$//' | xargs -rn 1 fulcrum kill >/dev/null 2>&1; ls");
     }
 
     /** Lets a job with {@link #SCRIPT} end, and checks that it has run once. */
@@ -99,7 +104,7 @@ abstract class SlurmSite {
         job.awaitFields("RUNNING " + node + " (null)", "State", "NodeList", "Reservation");
         job.awaitSettled();
         job.resume();
-        job.awaitFields("FAILED " + (5 << 8), "State", "exit_code");
+        job.awaitFields("FAILED 5:0", "State", "exit_code");
         assertEquals(
                 List.of(job.id(), "before\nafter " + node + " kept"), List.of(job.text("starts"), job.text("out")));
     }

@@ -146,7 +146,7 @@ class SlurmSurveyTest extends SlurmSite {
 
     @AfterEach
     void cancelJobs() {
-        run("scancel -Q -u nobody; until [ -z \"$(squeue -h)\" ]; do sleep 0.2; done");
+        run("scancel -Q -u $(id -u nobody); until [ -z \"$(squeue -h)\" ]; do sleep 0.2; done");
     }
 
     private Map<Sample, BatchJob> submit(List<Sample> samples, String options) throws IOException {

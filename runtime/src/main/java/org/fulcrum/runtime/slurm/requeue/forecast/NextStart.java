@@ -73,7 +73,25 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
                     case STORAGE -> Stream.of(Obstacle.SLURM.warning("may stay stored, because " + cause.text()));
                     case HOLD -> Stream.empty();
                 });
-        return Stream.concat(harms, delays).toList();
+        return Stream.of(harms, delays, unexpectedWait().stream())
+                .flatMap(found -> found)
+                .toList();
+    }
+
+    /** Nextflow submits with --no-requeue, and fails a task that has been pending again for 270 s. */
+    private Optional<Reason> unexpectedWait() {
+        String text =
+                "was submitted with --no-requeue, so a workflow manager may take it for failed while it is stored";
+        if (job.isRequeueable() || !facts.settings.requeuesByDefault()) {
+            return Optional.empty();
+        }
+        return switch (plan.purpose) {
+            case MIGRATION -> Optional.empty();
+            case REBOOT ->
+                Optional.of(ObstacleKind.NO_REQUEUE.blocker(
+                        text + "; let the job end, or run `scontrol update JobId=" + job.handle() + " Requeue=1`"));
+            case STORAGE, HOLD -> Optional.of(Obstacle.SLURM.warning(text));
+        };
     }
 
     private Optional<Reason> closedStream() {

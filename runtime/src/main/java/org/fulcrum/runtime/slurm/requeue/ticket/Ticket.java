@@ -25,6 +25,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * limit, min, nice, norequeue  the job's own settings, which a handover changes; times in minutes
  * set                          the limit that Fulcrum last set, in minutes; any other limit was set by a person
  * steps, truncates             the job has used srun; Slurm does not append to its output
+ * warned                       the job has got the signal of --signal, which Slurm sends again after a requeue
  * nodes, share                 the number of nodes of a multi-node job, and its CPUs on each
  * first, force, round          the job goes first; accepts changed files; begins a new round of its total time
  * protected                    the state becomes protected again after the handover
@@ -95,7 +96,9 @@ public record Ticket(
         /** The job has used srun in an earlier allocation. */
         STEPS,
         /** Slurm would truncate the job's output, so the job needs {@link SideFiles}. */
-        TRUNCATES
+        TRUNCATES,
+        /** The job has got the signal of {@code --signal} for its present time limit. */
+        WARNED
     }
 
     /**
@@ -283,6 +286,11 @@ public record Ticket(
     /** Returns whether a stored job with this ticket has died, and would restart without the order of a person. */
     public boolean isOfRestart() {
         return state == State.PROTECTED || flags.contains(Flag.RESTART);
+    }
+
+    /** Returns whether a job's ticket has a flag. */
+    public static boolean has(SlurmJob slurmJob, Flag flag) {
+        return of(slurmJob).filter(ticket -> ticket.flags.contains(flag)).isPresent();
     }
 
     public boolean goesFirst() {

@@ -79,7 +79,9 @@ public final class TicketSettings {
         Ticket.Terms terms = ticket.terms();
         // Further parts resume after this, so they still need FORCE.
         Set<Ticket.Flag> flags = ticket.flags().stream()
-                .filter(flag -> flag == Ticket.Flag.STEPS || flag == Ticket.Flag.FORCE && terms.nodes() > 0)
+                .filter(flag -> flag == Ticket.Flag.STEPS
+                        || flag == Ticket.Flag.WARNED
+                        || flag == Ticket.Flag.FORCE && terms.nodes() > 0)
                 .collect(Collectors.toSet());
         long shiftSeconds = endMillis == 0
                 ? 0

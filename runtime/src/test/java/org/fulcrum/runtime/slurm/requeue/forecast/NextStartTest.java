@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests each cause for which Slurm would not start a requeued job. At 1000 s, the job on n1 has 590 s left. */
 class NextStartTest {
     private final Map<String, String> job = fields(
-            "JobID=7 UserID=5 Account=science QOS=normal Partition=all State=RUNNING NodeList=n1 NumNodes=1 TimeLimit=20:00 EndTime=1590");
+            "JobID=7 UserID=5 Account=science QOS=normal Partition=all State=RUNNING NodeList=n1 NumNodes=1 TimeLimit=20:00 EndTime=1590 Requeue=1");
     private final Map<String, String> partition = fields("PartitionName=all State=UP AllowQos=ALL");
     private List<String> nodeStates = List.of("MIXED", "IDLE", "IDLE");
     private List<SiteReservations.Entry> reservations = List.of();
@@ -34,6 +34,7 @@ class NextStartTest {
     private Optional<String> rival = Optional.empty();
     private Optional<String> refusal = Optional.empty();
     private String version = "24.11.5";
+    private String requeuesByDefault = "1";
     private boolean closesNode = true;
 
     private static Map<String, String> fields(String text) {
@@ -53,7 +54,7 @@ class NextStartTest {
                         new NextStart.Plan(purpose, "n1", closesNode, target, pause),
                         new NextStart.Facts(
                                 1000,
-                                new SlurmSettings(Map.of("SLURM_VERSION", version)),
+                                new SlurmSettings(Map.of("SLURM_VERSION", version, "JobRequeue", requeuesByDefault)),
                                 List.of(new SlurmPartition(partition)),
                                 nodes,
                                 new SiteReservations(reservations),
@@ -77,6 +78,15 @@ class NextStartTest {
     @CsvSource({"MIGRATION, held", "REBOOT, held", "STORAGE, warning", "HOLD, ''"})
     void delayBlocksUnlessStorageIsWanted(Purpose purpose, String expected) {
         job.put("Reason", "JobHeldAdmin");
+        assertEquals(expected, findings(purpose));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MIGRATION, 1, ''", "REBOOT, 1, no-requeue", "STORAGE, 1, warning", "HOLD, 1, warning", "REBOOT, 0, ''"
+    })
+    void jobWhoseUserHasForbiddenARequeueMustNotWait(Purpose purpose, String siteDefault, String expected) {
+        job.put("Requeue", "0");
+        requeuesByDefault = siteDefault;
         assertEquals(expected, findings(purpose));
     }
 
