@@ -3,7 +3,7 @@
 #
 #   vm.sh prepare                     downloads the kernel and installs the required packages, once
 #   vm.sh start NODE-DIRECTORY NAME   starts a machine in the caller's network; prints the pids of its two processes
-#   vm.sh run DIRECTORY               runs DIRECTORY/script in a machine with cgroup v2, and ends with its status
+#   vm.sh run DIRECTORY               runs DIRECTORY/script in a machine with cgroup v2 and two NUMA nodes; ends with its status
 #   vm.sh debian LAB-DIRECTORY ADDRESS   runs a stock Debian on the bridge of a lab; root logs in with LAB-DIRECTORY/vm/key
 #   vm.sh boot DISK TAP QEMU-OPTIONS…    boots a disk with systemd; the console goes to DISK.log
 #
@@ -66,8 +66,8 @@ gather_modules() { # FROM TO
 }
 
 # Starts the server for the files of this machine, and sets the options with which qemu reaches it.
-serve_files() { # DIRECTORY MEMORY-MIB
-  local files=$1/files.sock deadline=$((SECONDS + socket_seconds))
+serve_files() { # DIRECTORY NUMA-NODES
+  local node files=$1/files.sock deadline=$((SECONDS + socket_seconds))
   # The server has its own mounts, because it writes below /run. It serves the files that are mounted now.
   setsid unshare --mount sh -c 'mount -t tmpfs tmpfs /run && exec "$@"' - \
     /usr/lib/qemu/virtiofsd --socket-path="$files" -o source=/ -o sandbox=chroot -o cache=auto \
@@ -77,12 +77,16 @@ serve_files() { # DIRECTORY MEMORY-MIB
     kill -0 "$server" && [ "$SECONDS" -lt "$deadline" ] || { tail -n 3 "$1/files.log" >&2; exit 1; }
     sleep 0.05
   done
-  with_files=(-smp 2 -m "$2" -object "memory-backend-memfd,id=memory,size=$2M,share=on" -numa 'node,memdev=memory'
-    -chardev "socket,id=files,path=$files" -device 'vhost-user-fs-pci,chardev=files,tag=root')
+  with_files=(-smp "2,sockets=$2" -m $(($2 * memory_mib)) -chardev "socket,id=files,path=$files"
+    -device 'vhost-user-fs-pci,chardev=files,tag=root')
+  for ((node = 0; node < $2; node++)); do
+    with_files+=(-object "memory-backend-memfd,id=memory$node,size=${memory_mib}M,share=on"
+      -numa "node,memdev=memory$node,cpus=$((2 * node / $2))-$((2 * (node + 1) / $2 - 1))")
+  done
 }
 
 start() { # NODE-DIRECTORY NAME
-  serve_files "$1" "$memory_mib"
+  serve_files "$1" 1
   setsid qemu-system-x86_64 "${emulation[@]}" "${with_files[@]}" \
     -append "$kernel_options fulcrum.start=$here/vm-node.sh fulcrum.node=$1 fulcrum.name=$2" \
     -netdev "tap,id=net,ifname=to-$2,script=no,downscript=no" \
@@ -93,8 +97,8 @@ start() { # NODE-DIRECTORY NAME
 
 # The machine has no network. DIRECTORY must not be in /tmp, because the machine has its own.
 run() { # DIRECTORY
-  serve_files "$1" $((2 * memory_mib))
-  qemu-system-x86_64 "${emulation[@]}" "${with_files[@]}" -smp 2 -nic none -serial "file:$1/console.log" \
+  serve_files "$1" 2
+  qemu-system-x86_64 "${emulation[@]}" "${with_files[@]}" -nic none -serial "file:$1/console.log" \
     -append "$kernel_options fulcrum.start=$here/vm-node.sh fulcrum.node=$1" </dev/null
   kill "$server" 2>/dev/null || true
   cat "$1/output"

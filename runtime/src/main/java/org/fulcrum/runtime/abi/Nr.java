@@ -565,6 +565,18 @@ public final class Nr {
     /** mlock2(2). */
     public static final int MLOCK2 = 325;
 
+    /** mbind(2). */
+    public static final int MBIND = 237;
+
+    /** set_mempolicy(2). */
+    public static final int SET_MEMPOLICY = 238;
+
+    /** get_mempolicy(2). */
+    public static final int GET_MEMPOLICY = 239;
+
+    /** move_pages(2). */
+    public static final int MOVE_PAGES = 279;
+
     /** preadv2(2). */
     public static final int PREADV2 = 327;
 

@@ -190,12 +190,7 @@ public record JobGroups(String id, List<Path> directories) {
 
     /** Returns the processors of the job; none if Slurm does not constrain them. */
     public BitSet processors() {
-        BitSet all = new BitSet();
-        read("cpuset.cpus")
-                .flatMap(list -> Stream.of(list.split(",")))
-                .map(range -> range.split("-", -1))
-                .forEach(ends -> all.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]) + 1));
-        return all;
+        return KernelText.numbers(read("cpuset.cpus").collect(Collectors.joining(",")));
     }
 
     /** Returns the memory limit of the job; 0 if it has none. */

@@ -115,7 +115,10 @@ class JobDrainTest {
         newJob();
         moves.refusalByNode.put("n2", Reason.blocker("no-memory", "full"));
         assertEquals(
-                "n3", drain.plan(PLAIN, JobTargets.RebootTurn.NONE).getFirst().to());
+                "n3",
+                drain.plan(PLAIN, JobTargets.RebootTurn.NONE, id -> id)
+                        .getFirst()
+                        .to());
         moves.refusalByNode.clear();
         step();
         assertEquals(List.of("n3"), moves.targets);
@@ -190,7 +193,7 @@ class JobDrainTest {
 
         assertEquals(
                 target,
-                planner.plan(PLAIN, JobTargets.RebootTurn.of("n1", List.of(order.split(" ", -1))))
+                planner.plan(PLAIN, JobTargets.RebootTurn.of("n1", List.of(order.split(" ", -1))), id -> id)
                         .getFirst()
                         .to());
     }

@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.VdsoImage;
 import org.fulcrum.runtime.job.family.MemberSettingsCalls;
+import org.fulcrum.runtime.job.family.NumaCalls;
 import org.fulcrum.runtime.job.image.ImageReader;
 import org.fulcrum.runtime.job.image.JobImage;
 import org.fulcrum.runtime.job.ipc.Segment;
@@ -155,6 +156,12 @@ public final class NewMember implements ImageReader.Member, AutoCloseable {
             boolean unusedAny = member.isDeputy() ? signals.putBackInDeputy(image) : signals.putBack(image);
             ProcessImage resuming = new InterruptedWaits(process).withTimeoutsAfterMove(image);
             MemberSettingsCalls.completeThreads(process, member.settings(), user);
+            member.settings()
+                    .numa()
+                    .forEach(numa -> NumaCalls.restore(
+                            process,
+                            numa,
+                            captured.pageRuns().union(captured.kept().pages())));
             descriptors.complete();
             MemberSettingsCalls.complete(
                     process, member.settings(), InterruptedWaits.clockNanos(process) - image.clockNanos());

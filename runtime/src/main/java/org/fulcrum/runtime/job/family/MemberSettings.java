@@ -8,6 +8,7 @@ import org.fulcrum.runtime.platform.Numbered;
  *
  * @param limits soft and hard value of each resource limit; -1 means unlimited
  * @param realTimer the struct itimerval of ITIMER_REAL
+ * @param numa one element if the old home has several NUMA nodes
  */
 public record MemberSettings(
         @Numbered(1) int umask,
@@ -18,7 +19,8 @@ public record MemberSettings(
         @Numbered(6) List<Long> limits,
         @Numbered(7) byte[] realTimer,
         @Numbered(8) long boundingCapabilities,
-        @Numbered(9) List<OfThread> threads) {
+        @Numbered(9) List<OfThread> threads,
+        @Numbered(value = 10, optional = true) List<NumaLayout> numa) {
     /**
      * The settings of one thread.
      *

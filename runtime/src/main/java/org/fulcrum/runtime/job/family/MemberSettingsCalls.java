@@ -67,7 +67,8 @@ public final class MemberSettingsCalls {
                 ResourceLimits.all(pid),
                 head(timer, ITIMERVAL_BYTES),
                 ProcFs.statusMask(pid, "CapBnd"),
-                process.threads().stream().map(tid -> readThread(process, tid)).toList());
+                process.threads().stream().map(tid -> readThread(process, tid)).toList(),
+                NumaCalls.read(process));
     }
 
     static int oomAdjustment(int pid) {

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.linux.proc;
 
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -140,5 +141,17 @@ public final class KernelText {
     public static OptionalLong sizeBytes(String text, String key) {
         OptionalLong amount = field(text, key);
         return amount.isPresent() ? OptionalLong.of(amount.getAsLong() * 1024) : amount;
+    }
+
+    /** Reads a list of CPUs or NUMA nodes, such as {@code 0-3,8}. */
+    public static BitSet numbers(String list) {
+        BitSet all = new BitSet();
+        for (String range : list.strip().split(",", -1)) {
+            String[] ends = range.split("-", -1);
+            if (!range.isEmpty()) {
+                all.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]) + 1);
+            }
+        }
+        return all;
     }
 }
