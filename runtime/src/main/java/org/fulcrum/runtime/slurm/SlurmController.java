@@ -189,18 +189,24 @@ public final class SlurmController {
         run("scontrol", "requeuehold", job.handle());
     }
 
-    /** Submits a small job for a node, with the proxy if the site adds that. Returns its id. */
-    public String submitTrial(String node) throws IOException {
+    /**
+     * Submits a small job for a node, with the proxy if the site adds that. Returns its id.
+     *
+     * @param variable such as {@code A=1}
+     */
+    public String submitTrial(String node, String variable, String output, String script) throws IOException {
         return submit(List.of(
+                "env",
+                "FULCRUM_PROXY=on",
+                variable,
                 "sbatch",
                 "--parsable",
                 "--job-name=fulcrum-doctor",
                 "--nodelist=" + slurmName(node),
                 "--time=5",
                 "--chdir=/",
-                "--output=/dev/null",
-                "--export=ALL,FULCRUM_PROXY=on",
-                "--wrap=sleep 240; true"));
+                "--output=" + output,
+                "--wrap=" + script));
     }
 
     /** Cancels the jobs that some arguments of scancel select. Jobs that have ended are no error. */

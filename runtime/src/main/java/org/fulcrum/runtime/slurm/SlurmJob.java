@@ -291,6 +291,11 @@ public record SlurmJob(
                 adminComment);
     }
 
+    /** Returns the limit that the job needs after a requeue, in whole minutes; 0 if it has no limit. */
+    public long leftMinutes(long nowMillis) {
+        return times.endSeconds == 0 ? 0 : Math.max(1, Math.ceilDiv((times.endSeconds * 1000 - nowMillis) / 1000, 60));
+    }
+
     /** Returns whether Slurm has chosen the running job for preemption. */
     public boolean isPreempted() {
         return times.preemptSeconds != 0;

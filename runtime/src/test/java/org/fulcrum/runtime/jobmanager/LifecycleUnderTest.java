@@ -19,6 +19,7 @@ import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
+import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
 import org.fulcrum.runtime.slurm.requeue.SlurmPorts;
@@ -82,6 +83,10 @@ public final class LifecycleUnderTest {
 
     public List<NodeNeed> needs() {
         return lifecycle.drain().needs(lifecycle.ports().drainOrder().get().isPresent());
+    }
+
+    public List<JobDrainPlan.Step> plan(JobDrainOrder order) {
+        return lifecycle.drain().plan(order, JobTargets.RebootTurn.NONE, id -> id);
     }
 
     public MoveResult move(Job job, String to) throws OperatorException {

@@ -63,13 +63,21 @@ public final class Doctor {
     }
 
     /**
-     * Lets a small job of Slurm move from this node to another one. {@link #run} reports a configuration that has
-     * errors.
+     * Lets a small job of Slurm move from this node to another one, and another one run a step. {@link #run} reports a
+     * configuration that has errors.
      */
     public void tryMove() {
         try {
             NodeConfig config = ConfigFile.parse(file, Files.exists(file) ? TextFile.read(file) : "");
-            results.accept(new SlurmTrial(config.name(), config.socketPath()).run());
+            SlurmTrial trial = new SlurmTrial(config.name(), config.socketPath());
+            Diagnosis move = trial.run();
+            results.accept(move);
+            if (move.level() == Level.OK) {
+                // Job networks are optional, unless the site gives them to the jobs of a partition.
+                results.accept(trial.runStep(
+                        config.stateDirectory(),
+                        config.slurm().movablePartitions().isEmpty() ? Level.NOTE : Level.ERROR));
+            }
         } catch (InvalidFileException | IOException unusable) {
             results.accept(Level.NOTE.of("slurm", "no move is tried without a valid configuration", "correct " + file));
         }

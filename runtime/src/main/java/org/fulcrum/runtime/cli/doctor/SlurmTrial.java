@@ -3,11 +3,14 @@ package org.fulcrum.runtime.cli.doctor;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.Diagnosis;
 import org.fulcrum.runtime.member.config.Diagnosis.Level;
@@ -15,7 +18,7 @@ import org.fulcrum.runtime.member.socket.LocalClient;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
-/** Submits a small job for this node, and lets the node hand it over to another one. */
+/** Submits small jobs for this node: one that migrates, and one that runs a step in a job network. */
 record SlurmTrial(String node, Path socket) {
     private static final String CHECK = "slurm";
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -23,7 +26,8 @@ record SlurmTrial(String node, Path socket) {
 
     Diagnosis run() {
         try {
-            String id = SlurmController.INSTALLED.submitTrial(node);
+            String id =
+                    SlurmController.INSTALLED.submitTrial(node, "FULCRUM_NETWORK=off", "/dev/null", "sleep 240; true");
             try {
                 return move(id);
             } finally {
@@ -37,13 +41,47 @@ record SlurmTrial(String node, Path socket) {
         }
     }
 
-    private Diagnosis move(String id) throws IOException {
+    /** Runs srun against the Slurm that a job network contains. The job's output is in {@code directory}. */
+    Diagnosis runStep(Path directory, Level ofFailure) {
+        Path output = directory.resolve("doctor-step.out");
+        try {
+            String id = SlurmController.INSTALLED.submitTrial(
+                    node, "FULCRUM_NETWORK=on", output.toString(), "test -n \"$FULCRUM_SLURM_DIRECTORY\" && srun true");
+            try {
+                String state =
+                        await(id, SlurmJob::isOver).map(SlurmJob::waitsFor).orElse("unknown");
+                return state.equals("COMPLETED")
+                        ? Diagnosis.ok(CHECK, "the trial job " + id + " has run a step in a job network")
+                        : ofFailure.of(
+                                CHECK,
+                                "the trial job " + id + " has run no step in a job network: "
+                                        + KernelFiles.read(output)
+                                                .lines()
+                                                .findFirst()
+                                                .orElse(state),
+                                "follow docs/administrators/job-networks.md");
+            } finally {
+                SlurmController.INSTALLED.cancel(id);
+                Files.deleteIfExists(output);
+            }
+        } catch (IOException e) {
+            return ofFailure.of(CHECK, "cannot try a job network: " + Failures.describe(e), "run this as root");
+        }
+    }
+
+    /** Returns the job when it fulfils a condition, or after 60 s. */
+    private static Optional<SlurmJob> await(String id, Predicate<SlurmJob> condition) throws IOException {
         long deadline = System.nanoTime() + START_NANOS;
         Optional<SlurmJob> job;
         do {
             LockSupport.parkNanos(POLL_NANOS);
             job = SlurmController.INSTALLED.job(id);
-        } while (job.filter(SlurmJob::isPending).isPresent() && System.nanoTime() - deadline < 0);
+        } while (job.filter(condition.negate()).isPresent() && System.nanoTime() - deadline < 0);
+        return job;
+    }
+
+    private Diagnosis move(String id) throws IOException {
+        Optional<SlurmJob> job = await(id, found -> !found.isPending());
         if (job.filter(SlurmJob::isRunning).isEmpty()) {
             return Level.WARNING.of(
                     CHECK,

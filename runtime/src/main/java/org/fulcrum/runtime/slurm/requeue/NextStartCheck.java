@@ -18,7 +18,6 @@ import org.fulcrum.runtime.slurm.requeue.forecast.HandoverTimes;
 import org.fulcrum.runtime.slurm.requeue.forecast.NextStart;
 import org.fulcrum.runtime.slurm.requeue.forecast.Rivals;
 import org.fulcrum.runtime.slurm.requeue.ticket.SideFiles;
-import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 
 /**
  * Collects the facts for {@link NextStart}. Asks the controller, and changes nothing.
@@ -26,9 +25,6 @@ import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
  * @param maxAge applies to the answers about the whole cluster
  */
 record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge) {
-    /** Assumed time in which a job is stored and requeued. */
-    private static final Duration STORING_TIME = Duration.ofMinutes(10);
-
     /** From this release on, Slurm creates the missing directories of a job's output. */
     private static final int RELEASE_WITH_DIRECTORIES = 2302;
 
@@ -47,7 +43,7 @@ record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge)
         Optional<String> rival = plan.purpose() != NextStart.Purpose.HOLD && Rivals.arePossible(job)
                 ? Rivals.firstReason(job, cluster.pending().get(maxAge), plan.purpose() != NextStart.Purpose.REBOOT)
                 : Optional.empty();
-        long minutes = Math.ceilDiv(Ticket.secondsUntil(job.times().endSeconds() * 1000, nowMillis), 60);
+        long minutes = job.leftMinutes(nowMillis);
         return new NextStart(
                 job,
                 plan,
@@ -84,7 +80,9 @@ record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge)
                 destination.filter(name -> !name.equals(Job.STORAGE)).map(SlurmController::slurmName),
                 purpose == NextStart.Purpose.REBOOT
                         ? downtime
-                        : route == HandoverTimes.Route.DIRECT ? RequeueRules.GRACE : STORING_TIME);
+                        : route == HandoverTimes.Route.DIRECT
+                                ? RequeueRules.GRACE
+                                : Duration.ofSeconds(RequeueStart.STORING_SECONDS));
     }
 
     private List<FileOpening> openings(SlurmSettings settings) {

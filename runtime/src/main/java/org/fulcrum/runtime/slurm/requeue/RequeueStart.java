@@ -23,7 +23,7 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
      * Slurm's limit must not end a job while it is being stored. So a job with less time left gets this time, and
      * {@link TimeRenewals} adds more.
      */
-    private static final long STORING_SECONDS = 600;
+    static final long STORING_SECONDS = 600;
 
     /**
      * Reserves room, and takes the processes out of Slurm's reach. Then stores or requeues the job.

@@ -21,7 +21,6 @@ import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
-import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,11 +78,7 @@ final class RoomQueue {
                                     .filter(pair -> pair.jobId.equals(job.id()))
                                     .map(Exclusion::node))
                     .collect(Collectors.toSet());
-            long minutes = Math.ceilDiv(
-                    Ticket.secondsUntil(
-                            slurmJob.times().endSeconds() * 1000,
-                            context.clock().epochMillis()),
-                    60);
+            long minutes = slurmJob.leftMinutes(context.clock().epochMillis());
             Placeholder placeholder =
                     new Placeholder(context.slurm(), name(), slurmJob, minutes, excluded, submittedIds::add);
             mayHaveStrays = true;

@@ -30,7 +30,7 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
                 default -> throw new UnsupportedOperationException(option.toString());
             };
         }
-        return jobs.map(job -> job.report(model.now())).toList();
+        return jobs.map(job -> model.report(job.id)).toList();
     }
 
     private static Map<String, String> settings(List<String> words) {
@@ -56,7 +56,13 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
         }
         switch (words.contains("scontrol") ? words.get(words.indexOf("scontrol") + 1) : words.getFirst()) {
             case "sbatch" -> {
-                return submit(values, !words.contains("--no-requeue"));
+                require(
+                        !model.hasReached(
+                                model.rules.maxSubmittedPerUser(),
+                                Integer.parseInt(values.getOrDefault("--uid", "0")),
+                                job -> job.is("RUNNING") || job.isQueued()),
+                        "Job violates accounting/QOS policy");
+                return words.contains("--test-only") ? "" : submit(values, !words.contains("--no-requeue"));
             }
             case "scancel" ->
                 model.jobs.values().stream()
@@ -88,7 +94,7 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
                 model.reservations.entrySet().stream()
                         .map(entry -> "ReservationName=" + entry.getKey() + " Nodes="
                                 + String.join(",", entry.getValue().nodes()))
-                        .collect(Collectors.joining("\n"));
+                        .collect(Collectors.joining("\n", maintenance(), ""));
             case "node" ->
                 model.nodes.stream()
                         .filter(node -> last.equals("node") || last.equals(node))
@@ -96,6 +102,16 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
                         .collect(Collectors.joining("\n"));
             default -> throw new UnsupportedOperationException(subject);
         };
+    }
+
+    private String maintenance() {
+        return model.rules.maintenanceSeconds() == 0
+                ? ""
+                : "ReservationName=maint Nodes=%s Flags=MAINT StartTime=%d EndTime=%d\n"
+                        .formatted(
+                                String.join(",", model.nodes),
+                                model.rules.maintenanceSeconds(),
+                                model.rules.endOfMaintenance());
     }
 
     private String describe(String node) {

@@ -49,16 +49,17 @@ final class ModelJob {
         return is("PENDING") || is("COMPLETING") && nextState.equals("PENDING");
     }
 
-    SlurmJob report(long nowSeconds) {
+    /** {@code obstacle} is the reason of a job that is due. */
+    SlurmJob report(long nowSeconds, String obstacle, boolean hasAccounting) {
         String reason = !is("PENDING")
                 ? "None"
-                : priority == 0 ? "JobHeldUser" : beginSeconds > nowSeconds ? "BeginTime" : "Resources";
+                : priority == 0 ? "JobHeldUser" : beginSeconds > nowSeconds ? "BeginTime" : obstacle;
         return new SlurmJob(
                 id,
                 id,
                 "",
                 false,
-                new SlurmJob.Owner(uid, uid, "", ""),
+                new SlurmJob.Owner(uid, uid, hasAccounting ? "lab" : "", hasAccounting ? "normal" : ""),
                 state,
                 reason,
                 restarts,

@@ -5,10 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
@@ -42,6 +44,7 @@ public final class ModelScheduler {
     final Map<String, String> drainReasons = new TreeMap<>();
     final Set<String> downNodes = new TreeSet<>();
     String submitPlugins = "lua";
+    SiteRules rules = SiteRules.NONE;
     private final LongSupplier epochMillis;
     private final Launcher launcher;
 
@@ -65,9 +68,33 @@ public final class ModelScheduler {
         submitPlugins = "(null)";
     }
 
+    /** Replaces the limits and the maintenance. */
+    public void setRules(SiteRules next) {
+        rules = next;
+    }
+
+    /** Returns whether a user has as many jobs of some kind as a limit allows. */
+    boolean hasReached(int limit, int uid, Predicate<ModelJob> counts) {
+        return limit != 0
+                && uid != 0
+                && jobs.values().stream()
+                                .filter(job -> job.uid == uid)
+                                .filter(counts)
+                                .count()
+                        >= limit;
+    }
+
+    /** A requeued job no longer counts against a limit while its processes end. */
+    private Optional<String> ruleAgainst(ModelJob job) {
+        if (hasReached(rules.maxRunningPerUser(), job.uid, other -> other.is("RUNNING"))) {
+            return Optional.of("QOSMaxJobsPerUserLimit");
+        }
+        return Optional.of("ReqNodeNotAvail").filter(_ -> rules.meetsMaintenance(now(), job.limitMinutes));
+    }
+
     /** Returns the record of a job. */
     public SlurmJob report(String id) {
-        return get(id).report(now());
+        return get(id).report(now(), ruleAgainst(get(id)).orElse("Resources"), rules.hasAccounting());
     }
 
     /** Returns the reservations and placeholders that exist. */
@@ -118,13 +145,13 @@ public final class ModelScheduler {
                         && freeCpus(node, job.reservation) > 0)
                 .limit(job.nodeCount)
                 .toList();
-        if (chosen.size() == job.nodeCount) {
+        if (chosen.size() == job.nodeCount && ruleAgainst(job).isEmpty()) {
             job.state = "RUNNING";
             job.nodes = chosen;
             job.startSeconds = now();
             job.endSeconds = job.limitMinutes == 0 ? 0 : now() + 60 * job.limitMinutes;
             if (job.sleepSeconds == 0) {
-                launcher.launch(job.report(now()));
+                launcher.launch(report(job.id));
             }
         }
     }

@@ -26,7 +26,9 @@ abstract class SlurmFeatures extends SlurmSite {
 
     @Test
     void doctorAndSurveyReadThisRelease() throws IOException {
-        assertContains("Slurm " + release, attempt("fulcrum doctor"));
+        String doctor = attempt("fulcrum doctor --try-move");
+        List.of("Slurm " + release, "moved from n3", "has run a step in a job network")
+                .forEach(part -> assertContains(part, doctor));
         try (BatchJob job = new BatchJob(lab, "--array 7", SCRIPT)) {
             assertTrue(BatchJob.shell(lab, "n1", "fulcrum survey --json").contains("\"" + job.id()));
             assertContains(job.name() + "_7 trial", run("fulcrum jobs"));

@@ -2,6 +2,7 @@ package org.fulcrum.lab.slurm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -115,6 +116,43 @@ class SlurmRealProgramsTest extends SlurmSite {
         } finally {
             servers.getOutputStream().close();
             servers.onExit().join();
+        }
+    }
+
+    /** Snakemake submits one job per step, starts the step with srun, and polls sacct. */
+    @Test
+    void workflowThatSubmitsJobsOutlivesARollingReboot() throws IOException {
+        String script = """
+            cat >Snakefile <<'END'
+            rule total:
+                input: expand("part{n}", n=range(4))
+                output: "total"
+                shell: "cat {input} >{output}"
+            rule part:
+                output: "part{n}"
+                shell: "echo {wildcards.n} >>steps; echo {wildcards.n} >{output}; until [ -e go ]; do sleep 0.2; done; echo end >>{output}"
+            END
+            (until [ "$(cat steps 2>/dev/null | wc -l)" = 4 ]; do sleep 0.2; done; touch ready) &
+            for name in ${!SLURM_*} ${!FULCRUM_*}; do [ $name = SLURM_CONF ] || unset $name; done
+            HOME=$PWD /usr/bin/snakemake --slurm --jobs 4 --default-resources slurm_account=lab slurm_partition=flow mem_mb=400 runtime=30 >&2 &&
+                echo $(<total) $(sort steps)
+            """;
+        try (Closeable _ = configure("PartitionName=flow Nodes=n[1-2]");
+                Closeable _ = configureNode("n1", "slurm.movable=flow");
+                Closeable _ = configureNode("n2", "slurm.movable=flow");
+                BatchJob workflow = new BatchJob(lab, "-w n3 --mem 500", script)) {
+            String report = lab.exec(
+                            "n3", Duration.ofMinutes(8), "fulcrum", "reboot", "n[1-2]", "--hibernate", "--wait")
+                    .requireSuccess();
+
+            assertEquals(
+                    4,
+                    report.lines()
+                            .filter(line -> line.matches("slurm/.* runs on n[12]"))
+                            .count(),
+                    report);
+            assertEnds(workflow, "0 end 1 end 2 end 3 end 0 1 2 3");
+            assertEquals("5 COMPLETED", run("sacct -anXr flow -o State | uniq -c | xargs"));
         }
     }
 

@@ -12,7 +12,6 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
 import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmSettings;
-import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 
 /**
  * Decides whether Slurm will start a running job again as soon as the job has room, if the job is requeued now. Does no
@@ -174,8 +173,8 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
     /** Returns the name of a reservation that keeps the job off a node. A pending job's limit has whole minutes. */
     public Optional<String> conflictOn(String node) {
         long presentEnd = job.times().endSeconds();
-        long leftSeconds = Ticket.secondsUntil(presentEnd * 1000, facts.nowSeconds * 1000);
-        long nextEnd = startSeconds() + (presentEnd == 0 ? UNLIMITED_SECONDS : 60 * Math.ceilDiv(leftSeconds, 60));
+        long nextEnd =
+                startSeconds() + (presentEnd == 0 ? UNLIMITED_SECONDS : 60 * job.leftMinutes(facts.nowSeconds * 1000));
         // A kept room overlaps all other reservations, so the job would take the time of one that follows it now.
         boolean keepsRoom = plan.purpose == Purpose.REBOOT && presentEnd != 0;
         return facts.reservations
