@@ -233,7 +233,7 @@ public final class RebootVerb extends Verb {
         RebootPlan ended = end.plan();
         long waiting = 0;
         if (ended != null && ended.hasEnded()) {
-            PauseReport report = PauseReport.ask(this, scopeOf(ended));
+            PauseReport report = PauseReport.ask(this, scopeOf(ended), !wait);
             report.print(this, answer.getAsJsonObject("reboot"));
             waiting = report.countWaiting();
         }

@@ -98,7 +98,10 @@ public record JobDrainCommand(
         for (JobDrainCommand drain : drains) {
             answers.put(drain.node, drain.await(timeoutSeconds, startNanos));
         }
-        PauseReport report = PauseReport.ask(verb, new PauseReport.Scope(answers.keySet(), since, Instant.MAX));
+        PauseReport report = PauseReport.ask(
+                verb,
+                new PauseReport.Scope(answers.keySet(), since, Instant.MAX),
+                drains.stream().anyMatch(drain -> drain.deadlineSeconds > 0));
         return node -> drains.stream()
                 .filter(drain -> drain.node.equals(node))
                 .findFirst()

@@ -93,9 +93,9 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
         }
     }
 
-    /** Asks the local node. Waits up to 30 s while a job is resuming. */
-    public static PauseReport ask(Verb verb, Scope scope) throws IOException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    /** Asks the local node. Unless {@code isUrgent}, waits up to 30 s for jobs that are resuming or unreachable. */
+    public static PauseReport ask(Verb verb, Scope scope, boolean isUrgent) throws IOException {
+        long deadline = System.nanoTime() + (isUrgent ? 0 : TIMEOUT.toNanos());
         JsonObject listing = Verb.request("jobs");
         listing.addProperty("handles", true);
         while (true) {
@@ -110,7 +110,7 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
             List<JobRow> rows = List.of(JobJson.GSON.fromJson(jobs.get("jobs"), JobRow[].class));
             EventList list = ApiJson.read(events.get("value"), EventList.class);
             List<Entry> entries = entries(list.events(), rows, scope, Instant.now());
-            if (System.nanoTime() - deadline >= 0 || entries.stream().noneMatch(entry -> isResuming(entry, rows))) {
+            if (System.nanoTime() - deadline >= 0 || entries.stream().noneMatch(entry -> mayRunSoon(entry, rows))) {
                 List<String> silent = Stream.concat(
                                 JobTables.texts(jobs, "silent").stream(), list.silentNodes().stream())
                         .distinct()
@@ -127,12 +127,13 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
         }
     }
 
-    private static boolean isResuming(Entry entry, List<JobRow> rows) {
-        return entry.state.equals(JobRow.STORED)
-                && rows.stream()
-                        .anyMatch(row -> row.id().equals(entry.id)
-                                && (row.stored() == null
-                                        || !row.stored().resumingOn().isEmpty()));
+    private static boolean mayRunSoon(Entry entry, List<JobRow> rows) {
+        return entry.state.equals(JobRow.UNREACHABLE)
+                || entry.state.equals(JobRow.STORED)
+                        && rows.stream()
+                                .anyMatch(row -> row.id().equals(entry.id)
+                                        && (row.stored() == null
+                                                || !row.stored().resumingOn().isEmpty()));
     }
 
     /** Returns the jobs that have left the nodes, the waiting ones first. Does no I/O. */

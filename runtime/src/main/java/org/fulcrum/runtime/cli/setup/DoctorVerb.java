@@ -58,7 +58,7 @@ public final class DoctorVerb implements Callable<Integer> {
 
     @Option(
             names = "--try-move",
-            description = "Submit a small job to Slurm, and move it from this node to another one.")
+            description = "Submit small jobs to Slurm: one moves to another node, and one runs srun in a job network.")
     private boolean triesMove;
 
     @Option(names = "--json", description = "Print JSON for scripts instead of text for people.")

@@ -207,11 +207,13 @@ class SlurmProtectionTest extends SlurmSite {
     }
 
     @Test
-    void scancelRemovesTheCheckpointOfAJobThatWaits() throws IOException {
+    void checkpointOfAJobThatWaitsOutlivesScancelUntilItIsKilled() throws IOException {
         try (BatchJob job = start("")) {
             run("scontrol requeuehold " + job.id());
             awaitText("it is held in Slurm", "fulcrum jobs");
             run("scancel " + job.id());
+            awaitText("it was cancelled in Slurm", "fulcrum jobs");
+            run("fulcrum kill " + job.name());
             awaitOutput("", "n3", "ls " + store);
         }
     }
