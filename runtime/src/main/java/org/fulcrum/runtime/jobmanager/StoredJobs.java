@@ -81,7 +81,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
 
     List<JobRow> rowsOf(List<StoreEntry> jobs, Visibility view) {
         List<String> present = jobs.isEmpty() ? List.of() : ports.site().storingNodes();
-        Function<Job, String> waits = slurmJobs(jobs).isEmpty() ? _ -> "" : slurm.descriptions();
+        Function<StoredJob, String> waits = slurmJobs(jobs).isEmpty() ? _ -> "" : slurm.descriptions();
         return jobs.stream()
                 .map(entry -> row(entry, present, waits, view))
                 .filter(row -> view.seesProgramsOf(row.uid()))
@@ -97,7 +97,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                 .toList();
     }
 
-    private JobRow row(StoreEntry entry, List<String> present, Function<Job, String> waits, Visibility view) {
+    private JobRow row(StoreEntry entry, List<String> present, Function<StoredJob, String> waits, Visibility view) {
         int uid = entry.user().uid();
         Job job = entry.label()
                 .map(label -> label.job().atNextHome())
@@ -127,7 +127,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
             detail = !image.resumingOn().isEmpty()
                     ? "it is resuming on " + image.resumingOn()
                     : job.isOfSlurm()
-                            ? waits.apply(job)
+                            ? waits.apply(entry.label().get())
                             : hasRestartedTooOften(entry)
                                     ? "it has restarted " + StoredJob.Checkpoint.MAX_RESTARTS
                                             + " times from the same checkpoint, and waits for `fulcrum resume`"

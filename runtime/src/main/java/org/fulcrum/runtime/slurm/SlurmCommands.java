@@ -21,12 +21,22 @@ final class SlurmCommands implements SlurmLink {
     /** Earlier releases of squeue have the excluded nodes only as {@code %x}, which cannot join named fields. */
     private static final int RELEASE_WITH_EXC_NODES = 2405;
 
+    private static final int RELEASE_WITHOUT_ARRAY_UNIQUE = 2302;
+
     /** Slurm's commands read options from variables. And sbatch passes all variables on to its job. */
     private static final Pattern KEPT_VARIABLE =
             Pattern.compile("PATH|LD_LIBRARY_PATH|SLURM_CONF(_SERVER)?|SLURM_SACK_\\w+|TZ");
 
     @Override
     public List<SlurmJob> jobs(String... options) throws IOException {
+        List<Map<String, String>> rows = rows(options);
+        if (release() >= RELEASE_WITHOUT_ARRAY_UNIQUE) {
+            rows = new MergedTasks(SlurmCommands::run, SlurmCommands::rows).separate(rows, options);
+        }
+        return rows.stream().map(SlurmJob::of).toList();
+    }
+
+    private static List<Map<String, String>> rows(String... options) throws IOException {
         int release = release();
         String separator = newSeparator();
         String[] words = Stream.concat(Stream.of("squeue", "--all", "--noheader"), Stream.of(options))
@@ -35,7 +45,7 @@ final class SlurmCommands implements SlurmLink {
         Map<String, String> variables =
                 Map.of("SQUEUE_FORMAT2", SlurmJob.format(release, separator), "SQUEUE_ARRAY_UNIQUE", "1");
         try {
-            return SlurmJob.parse(run(variables, words), release, separator);
+            return SlurmJob.rows(run(variables, words), release, separator);
         } catch (SlurmException failed) {
             if (failed.mentions("Invalid job id")) {
                 return List.of();

@@ -157,7 +157,7 @@ public record SlurmJob(
             "REVOKED");
     private static final Pattern MEMORY = Pattern.compile("(?:^|,)mem=([0-9]{1,18}(?:\\.[0-9]{1,9})?)([KMGTP]?)");
 
-    /** Returns the fields that {@link #parse} needs from a release of squeue. */
+    /** Returns the fields that {@link #of} needs from a release of squeue. */
     public static List<String> fields(int release) {
         return FIELDS.stream()
                 .map(field -> field.equals("OverSubscribe") && release >= RELEASE_WITH_EXCLUSIVE ? "Exclusive" : field)
@@ -169,23 +169,23 @@ public record SlurmJob(
     }
 
     /**
-     * Reads the output of {@code squeue}. Only the separator counts, because a user can put line breaks into a field.
-     * Warnings in front of a job are skipped.
+     * Returns the fields of each job in the output of {@code squeue}. Only the separator counts, because a user can put
+     * line breaks into a field. Warnings in front of a job are skipped.
      */
-    static List<SlurmJob> parse(String output, int release, String separator) throws SlurmException {
+    static List<Map<String, String>> rows(String output, int release, String separator) throws SlurmException {
         List<String> names = fields(release);
         String[] values = Pattern.compile(separator, Pattern.LITERAL).split(output, -1);
         if (values.length % names.size() != 1) {
             throw new SlurmException("the answer of `squeue` is incomplete");
         }
-        List<SlurmJob> jobs = new ArrayList<>();
+        List<Map<String, String>> jobs = new ArrayList<>();
         for (int first = 0; first < values.length - 1; first += names.size()) {
             values[first] = values[first].substring(values[first].lastIndexOf('\n') + 1);
             Map<String, String> row = new HashMap<>();
             for (int i = 0; i < names.size(); i++) {
                 row.put(names.get(i), values[first + i]);
             }
-            jobs.add(of(row));
+            jobs.add(row);
         }
         return jobs;
     }

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.slurm;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.input.Durations;
 
 /** A partition, as {@code scontrol --oneliner show partition} prints it. */
 public record SlurmPartition(Map<String, String> fields) {
@@ -38,6 +39,14 @@ public record SlurmPartition(Map<String, String> fields) {
             return Optional.of("AllowQos");
         }
         return Optional.empty();
+    }
+
+    /** Returns whether a job of this partition has a longer time limit than the partition now allows. */
+    public boolean isTooShortFor(SlurmJob job) {
+        return name().equals(job.demands().partition())
+                && Durations.parseMinutes(get("MaxTime"))
+                        .filter(max -> max.toMinutes() < job.times().limitMinutes())
+                        .isPresent();
     }
 
     private boolean lists(String key, String name) {

@@ -49,7 +49,7 @@ class SlurmTextTest {
     }
 
     private static SlurmJob line(int release, Map<String, String> values) throws IOException {
-        return SlurmJob.parse(row(release, values, "|s|"), release, "|s|").getFirst();
+        return parse(row(release, values, "|s|"), release, "|s|").getFirst();
     }
 
     @Test
@@ -62,10 +62,10 @@ class SlurmTextTest {
                 + row(2205, Map.of("JobID", "8"), separator);
         assertEquals(
                 List.of("7own", "8"),
-                SlurmJob.parse(output, 2205, separator).stream()
+                parse(output, 2205, separator).stream()
                         .map(job -> job.id() + job.adminComment())
                         .toList());
-        assertThrows(SlurmException.class, () -> SlurmJob.parse(output + "9" + separator, 2205, separator));
+        assertThrows(SlurmException.class, () -> parse(output + "9" + separator, 2205, separator));
     }
 
     @ParameterizedTest
@@ -128,7 +128,7 @@ class SlurmTextTest {
                 line(2205, Map.of("TimeLimit", "UNLIMITED", "EndTime", "99"))
                         .times()
                         .endSeconds());
-        assertEquals(List.of(), SlurmJob.parse("squeue: warning: no such key", 2205, "|s|"));
+        assertEquals(List.of(), parse("squeue: warning: no such key", 2205, "|s|"));
     }
 
     @ParameterizedTest
@@ -288,5 +288,11 @@ If no partition is requested the default partition is assumed.""";
 
         assertEquals(cause, SlurmCommands.causeIn(cause + "\n" + advice));
         assertEquals(cause, SlurmCommands.causeIn(advice + "\n" + cause));
+    }
+
+    private static List<SlurmJob> parse(String output, int release, String separator) throws SlurmException {
+        return SlurmJob.rows(output, release, separator).stream()
+                .map(SlurmJob::of)
+                .toList();
     }
 }

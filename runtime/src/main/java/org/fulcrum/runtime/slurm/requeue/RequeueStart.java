@@ -44,6 +44,7 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
                                 Math.ceilDiv(state.ticket().leftSeconds(), 60));
             }
             state.context().reached(SlurmFaultPoint.SLURM_RESERVED);
+            exemptFromMaxTime(slurmJob);
             writeTicket(slurmJob);
             proxy.detach(state.job());
             state.context().reached(SlurmFaultPoint.SLURM_DETACHED);
@@ -128,6 +129,21 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
             return false;
         } finally {
             afterReservation.run();
+        }
+    }
+
+    /**
+     * Slurm starts a job above its partition's limit only if an administrator has changed the job's limit. In the job's
+     * first minute, the handover would not change it.
+     */
+    private void exemptFromMaxTime(SlurmJob slurmJob) throws IOException {
+        long minutes = slurmJob.times().limitMinutes();
+        if (!slurmJob.isPreempted()
+                && Math.ceilDiv(state.ticket().resumed().leftSeconds(), 60) == minutes
+                && state.context().cluster().partitions().get(ClusterFacts.SHARED_AGE).stream()
+                        .anyMatch(partition -> partition.isTooShortFor(slurmJob))) {
+            state.context().slurm().update(slurmJob, "TimeLimit=" + (minutes + 1));
+            state.context().slurm().update(slurmJob, "TimeLimit=" + minutes);
         }
     }
 

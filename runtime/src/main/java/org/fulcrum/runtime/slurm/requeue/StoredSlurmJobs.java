@@ -43,6 +43,9 @@ public final class StoredSlurmJobs {
     /** A listing waits this long for the controller. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(1_500);
 
+    /** A current answer of the controller may be this old, and so lack the ticket of a job that was just stored. */
+    private static final long ANSWER_AGE_MILLIS = 5_000;
+
     /** The order to resume a job waits this long for Slurm. */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -147,15 +150,19 @@ public final class StoredSlurmJobs {
     }
 
     /** Returns a function that describes what a stored job waits for. Asks the controller at most once. */
-    public Function<Job, String> descriptions() {
+    public Function<StoredJob, String> descriptions() {
         Optional<Map<String, SlurmJob>> all = known();
         boolean isCurrent = withTickets.isCurrent();
-        return job -> all.flatMap(found -> find(found, job))
+        return label -> all.flatMap(found -> find(found, label.job()))
                 .map(StoredSlurmJobs::describe)
-                .orElse(
-                        isCurrent && all.isPresent()
-                                ? "Slurm no longer has this job; " + Adoptions.advice(job)
-                                : "it waits for Slurm, whose controller does not answer");
+                .orElseGet(() -> {
+                    if (!isCurrent || all.isEmpty()) {
+                        return "it waits for Slurm, whose controller does not answer";
+                    }
+                    return context.clock().epochMillis() - label.storedMillis() < ANSWER_AGE_MILLIS
+                            ? "it returns to Slurm's queue"
+                            : "Slurm no longer has this job; " + Adoptions.advice(label.job());
+                });
     }
 
     private static String describe(SlurmJob job) {

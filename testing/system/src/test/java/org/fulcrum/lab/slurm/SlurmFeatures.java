@@ -30,7 +30,7 @@ abstract class SlurmFeatures extends SlurmSite {
         List.of("Slurm " + release, "moved from n3", "has run a step in a job network")
                 .forEach(part -> assertContains(part, doctor));
         try (BatchJob job = new BatchJob(lab, "--array 7", SCRIPT)) {
-            assertTrue(BatchJob.shell(lab, "n1", "fulcrum survey --json").contains("\"" + job.id()));
+            assertContains(job.id() + "_7", BatchJob.shell(lab, "n1", "fulcrum survey --json"));
             assertContains(job.name() + "_7 trial", run("fulcrum jobs"));
             assertContains(job.name() + "_7 ", run("fulcrum drain n1 --jobs --plan"));
         }
@@ -43,7 +43,7 @@ abstract class SlurmFeatures extends SlurmSite {
         try (BatchJob job = new BatchJob(
                 lab,
                 "-p short -t 20 --open-mode truncate -e out",
-                computes + PAUSE + computes.replace("150", "100") + "touch again; sleep 600")) {
+                computes + PAUSE + computes.replace("150", "250") + "touch again; sleep 600")) {
             String report = run("fulcrum drain n1 --jobs --wait");
             assertTrue(
                     report.matches(
@@ -59,7 +59,7 @@ abstract class SlurmFeatures extends SlurmSite {
                     .getAsJsonObject()
                     .getAsJsonObject("slurm")
                     .getAsJsonObject("total");
-            assertTrue(total.get("cpuSeconds").getAsDouble() >= 2.5, total.toString());
+            assertTrue(total.get("cpuSeconds").getAsDouble() >= 3.4, total.toString());
         }
     }
 
@@ -80,6 +80,17 @@ abstract class SlurmFeatures extends SlurmSite {
     }
 
     @Test
+    void taskKeepsItsTurnInItsArray() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "--array 1-3%1", SCRIPT)) {
+            job.migrate("n2").requireSuccess();
+            assertEquals(job.id(), job.text("starts"));
+            run("fulcrum hibernate " + job.name());
+            awaitOutput("2", "n3", "wc -l <" + job.file("starts"));
+            run("scancel --name trial");
+        }
+    }
+
+    @Test
     void storedTaskOfAnArrayWaitsAndOutlivesItsCancellation() throws IOException {
         try (BatchJob job = new BatchJob(lab, "--array 1-3%1", SCRIPT)) {
             String task = job.field("ArrayJobID") + "_1";
@@ -90,9 +101,8 @@ abstract class SlurmFeatures extends SlurmSite {
                 assertContains("jobs that do not run again yet: 1", report);
                 assertContains("slurm/" + task + ": it waits in Slurm's queue", run("fulcrum jobs"));
                 assertContains("not all jobs of n1 run again", attempt("fulcrum drain n1 --jobs --wait"));
-                run("scancel --name trial");
             } finally {
-                run("scontrol update PartitionName=all State=UP");
+                run("scancel --name trial; scontrol update PartitionName=all State=UP");
             }
             awaitText("it was cancelled in Slurm", "fulcrum jobs " + job.name());
             assertEquals(143, lab.exec("n3", "fulcrum", "wait", job.name()).status());

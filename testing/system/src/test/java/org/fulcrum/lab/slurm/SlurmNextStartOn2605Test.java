@@ -8,7 +8,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
         value = "org.fulcrum.lab.slurm.BatchJob#machineHasCgroupV1",
         disabledReason = "these tests read the files of cgroup v1")
 @SecondTier
-class SlurmNextStartOn2605Test extends SlurmNextStartTest {
+class SlurmNextStartOn2605Test extends NextStartCases {
     SlurmNextStartOn2605Test() {
         super("t-slurm-next-2605", "--slurm=26.05");
     }
