@@ -217,7 +217,7 @@ public record InnerSlurm(SlurmSettings site, int release, String path) {
     PartitionName=%6$s Nodes=ALL Default=YES""".formatted(
                         first.hostName().split("\\.", 2)[0],
                         first.address(),
-                        job.user(),
+                        Integer.toUnsignedString(job.uid()),
                         directoryOf(job, SCRATCH),
                         job.slurmId(),
                         partition,

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.slurm.allocation;
 
+import static org.fulcrum.runtime.abi.SignalNumbers.SIGKILL;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +99,11 @@ record ProxyAllocation(BatchProxy proxy) implements SlurmAllocation {
     @Override
     public void detach(Job job) throws IOException {
         MachineSlurm.interimOf(job).takeFrom(proxy);
+    }
+
+    @Override
+    public void end() {
+        ProcessId.of(proxy.pid()).signal(SIGKILL);
     }
 
     @Override

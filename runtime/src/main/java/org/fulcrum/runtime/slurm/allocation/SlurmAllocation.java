@@ -70,6 +70,9 @@ public interface SlurmAllocation {
     /** Takes the processes of a job out of Slurm's reach. */
     void detach(Job job) throws IOException;
 
+    /** Kills the proxy. Its job must have left, or be detached. */
+    void end();
+
     /** Puts detached processes into this allocation. With {@code isNew}, they also get its CPUs. */
     void attach(Job job, boolean isNew) throws IOException;
 }

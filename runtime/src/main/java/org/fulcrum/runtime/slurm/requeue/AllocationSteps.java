@@ -1,15 +1,18 @@
 package org.fulcrum.runtime.slurm.requeue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.PreemptModes;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
+import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /** The steps of a {@link Requeue} that ask Slurm for the new allocation. */
 record AllocationSteps(RequeueState state) {
     private static final Logger LOG = LoggerFactory.getLogger(AllocationSteps.class);
+    private static final int RELEASE_WITH_PREEMPTION_MARK = 2405;
 
     void requeue(SlurmJob slurmJob) throws IOException {
         if (slurmJob.restarts() > state.record().restarts()) { // a next daemon must know this requeue as its own
@@ -40,16 +44,35 @@ record AllocationSteps(RequeueState state) {
         if (ticket.keptSeconds() != 0) {
             keepRoom(slurmJob, ticket);
         }
-        state.context()
-                .slurm()
-                .requeue(
-                        slurmJob,
-                        state.record().isPinned()
-                                || ticket.state() == Ticket.State.HELD
-                                || ticket.flags().contains(Ticket.Flag.TRUNCATES));
+        boolean holds = state.record().isPinned()
+                || ticket.state() == Ticket.State.HELD
+                || ticket.flags().contains(Ticket.Flag.TRUNCATES);
+        if (isRequeuedAtItsEnd(slurmJob)) {
+            if (holds) {
+                state.context().slurm().hold(slurmJob);
+            }
+            state.context().allocationOf(state.job()).ifPresent(SlurmAllocation::end);
+        } else {
+            state.context().slurm().requeue(slurmJob, holds);
+        }
         state.noteRequeue();
         state.forgetRelease();
         state.context().reached(SlurmFaultPoint.SLURM_REQUEUED);
+    }
+
+    /**
+     * From 24.05 on, Slurm requeues a preempted job when its script ends, and only that clears the mark of the
+     * preemption. After {@code scontrol requeue}, the job would run a second time when it has finished.
+     */
+    private boolean isRequeuedAtItsEnd(SlurmJob slurmJob) throws IOException {
+        return slurmJob.isPreempted()
+                && state.context()
+                                .cluster()
+                                .settings()
+                                .get(Duration.ofMinutes(1))
+                                .release()
+                        >= RELEASE_WITH_PREEMPTION_MARK
+                && PreemptModes.read(state.context().slurm()).requeues(slurmJob);
     }
 
     void revive(SlurmJob failed) throws IOException {

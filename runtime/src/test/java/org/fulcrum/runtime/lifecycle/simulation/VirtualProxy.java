@@ -320,6 +320,11 @@ final class VirtualProxy implements SlurmAllocation {
     }
 
     @Override
+    public void end() {
+        fail();
+    }
+
+    @Override
     public void attach(Job job, boolean isNew) {
         VirtualCgroups.detached(machine, job).forEach(copy -> copy.allocation = Optional.of(this));
     }

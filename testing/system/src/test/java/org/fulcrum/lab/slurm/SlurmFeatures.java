@@ -192,6 +192,7 @@ abstract class SlurmFeatures extends SlurmSite {
             awaitText("stored", "fulcrum jobs " + job.name());
             run("scancel --name filler");
             assertEndsOn("n1", job);
+            assertEquals("1", job.field("RestartCnt"));
         }
     }
 }
