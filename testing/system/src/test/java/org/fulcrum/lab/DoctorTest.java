@@ -64,6 +64,21 @@ class DoctorTest {
         }
     }
 
+    /** The limit applies only within a user namespace that has all ids of the node. */
+    @Test
+    void nodeWithoutNetworkNamespacesOnlyLacksGuests() throws IOException {
+        String report = doctor("""
+            limited() {
+              unshare --user sh -c 'until [ $(id -g) = 0 ]; do sleep 0.05; done; exec sh -c "$0" - "$@"' \\
+                'echo 0 >/proc/sys/user/max_net_namespaces && exec "$@"' "$@" &
+              until [ "$(readlink /proc/$!/ns/user)" != "$(readlink /proc/$$/ns/user)" ]; do sleep 0.05; done
+              for map in uid_map gid_map; do echo 0 0 4294967295 >/proc/$!/$map; done
+              wait $!
+            }
+            limited""");
+        assertReports(report, "ok kernel: namespaces", "warning kernel: network-namespaces");
+    }
+
     @Test
     void healthyClusterHasNoErrors() throws IOException {
         String report = doctor("");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.fulcrum.lab.Lab;
@@ -47,6 +48,28 @@ class SlurmPlannedRebootTest extends SlurmSite {
         job.resume();
         job.awaitFields("COMPLETED", "State");
         assertEquals(List.of(job.id(), output), List.of(job.text("starts"), job.text("out")));
+    }
+
+    /** On a configless node, Slurm's commands fail until slurmd has fetched the configuration. */
+    @Test
+    void rebootWaitsForASlurmdThatStartsLate() throws IOException {
+        Path late = Files.createDirectory(lab.stateDirectory().resolve("late"));
+        Path environment = lab.stateDirectory().resolve("slurm/environment");
+        String before = Files.readString(environment);
+        Files.writeString(
+                late.resolve("scontrol"), "#!/bin/sh\n[ -e ${0%/*}/starts ] && PATH=${PATH#*:} exec scontrol \"$@\"");
+        Files.writeString(
+                late.resolve("slurmd"),
+                "#!/bin/sh\nsetsid -f sh -c 'until [ -e $0 ]; do sleep 0.2; done; PATH=${PATH#*:} exec slurmd \"$@\"' ${0%/*}/starts \"$@\"");
+        Files.writeString(environment, before + "[ $(hostname) != n1 ] || PATH=" + late + ":$PATH\n");
+        try {
+            run("chmod +x " + late + "/*; fulcrum reboot n1");
+            awaitText("its slurmd has not started", "fulcrum reboot --status");
+        } finally {
+            Files.writeString(environment, before);
+            Files.createFile(late.resolve("starts"));
+        }
+        assertContains("done, 1 of 1", command("fulcrum reboot --status --wait"));
     }
 
     @Test

@@ -134,7 +134,7 @@ class SlurmRealProgramsTest extends SlurmSite {
             END
             (until [ "$(cat steps 2>/dev/null | wc -l)" = 4 ]; do sleep 0.2; done; touch ready) &
             for name in ${!SLURM_*} ${!FULCRUM_*}; do [ $name = SLURM_CONF ] || unset $name; done
-            USER=nobody HOME=$PWD /usr/bin/snakemake --slurm --jobs 4 --default-resources slurm_account=lab slurm_partition=flow mem_mb=400 runtime=30 >&2 &&
+            USER=nobody HOME=$PWD /usr/bin/snakemake --slurm --jobs 4 --max-status-checks-per-second 1 --default-resources slurm_account=lab slurm_partition=flow mem_mb=400 runtime=30 >&2 &&
                 echo $(<total) $(sort steps)
             """;
         try (Closeable _ = configure("PartitionName=flow Nodes=n[1-2]");
