@@ -35,7 +35,7 @@ public record MoveCost(String from, String to, long bytes, double totalMillis, d
                 .map(found -> new Pause(Long.parseLong(found.group(2)), found.group(1) != null));
     }
 
-    /** Returns the move as the rest of a sentence about the process or the job. */
+    /** Returns the move as the rest of a sentence about the process or the job. Stored events have these words. */
     public String describe() {
         String figures = "%s, %.0f ms".formatted(ByteSize.of(bytes), totalMillis);
         if (to.equals(CHECKPOINT)) {

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
@@ -120,7 +121,7 @@ final class JobDrain {
                 options(drain, job, partOfTime),
                 orderedBy.get(),
                 JobMover.Origin.DRAIN,
-                "its node is drained");
+                ReasonMarks.OF_JOB_DRAIN);
         MoveResult result = drain.hibernates() ? mover.moveOrStore(order) : mover.move(order);
         result.warnings().forEach(warning -> storeWarning(job, warning));
         if (result.succeeded()) {

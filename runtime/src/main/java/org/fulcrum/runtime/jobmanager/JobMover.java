@@ -136,8 +136,8 @@ record JobMover(
 
     private MoveResult move(Order order, Predicate<MoveResult> endsOrder) throws OperatorException {
         if (!ports.controller().claimOrder(order.job)) {
-            return new MoveResult.Refused(List.of(
-                    Reason.blocker(Jobs.BUSY_CODE, "job " + order.job.id() + " is already moving; try again later")));
+            return new MoveResult.Refused(List.of(Reason.blocker(
+                    Jobs.BUSY_CODE, "job " + order.job.label() + " is already moving; try again later")));
         }
         List<String> tried = new ArrayList<>();
         try {

@@ -73,7 +73,7 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
                 job.id(),
                 JobOperation.ORDER,
                 status -> status.runningAs(job).isPresent() && status.copy().isEmpty())) {
-            throw new OperatorException(Jobs.BUSY_CODE, "job " + job.id() + " is moving; try again later");
+            throw new OperatorException(Jobs.BUSY_CODE, "job " + job.label() + " is moving; try again later");
         }
         try {
             return signal(job, request.signal(), caller);

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.input.Durations;
+import org.fulcrum.runtime.linux.proc.KernelText;
 
 /** A partition, as {@code scontrol --oneliner show partition} prints it. */
 public record SlurmPartition(Map<String, String> fields) {
@@ -39,6 +40,18 @@ public record SlurmPartition(Map<String, String> fields) {
             return Optional.of("AllowQos");
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns whether only Slurm can tell if the partition still admits a job. A QOS or a parent account may allow it.
+     */
+    public boolean mayRefuse(SlurmJob job) {
+        int nodes = job.demands().nodeCount();
+        return !get("AllowGroups").matches("|ALL")
+                || !get("AllowAccounts").matches("|ALL")
+                        && !lists("AllowAccounts", job.owner().account())
+                || nodes > KernelText.number(get("MaxNodes")).orElse(nodes)
+                || nodes < KernelText.number(get("MinNodes")).orElse(nodes);
     }
 
     /** Returns whether a job of this partition has a longer time limit than the partition now allows. */

@@ -113,6 +113,11 @@ public record SlurmSettings(Map<String, String> values) {
                         "remove CLONE_NEWPID and CLONE_NEWUSER from clone_ns_flags"));
     }
 
+    /** Returns whether {@code AccountingStorageEnforce} has a word such as {@code limits} or {@code safe}. */
+    public boolean enforces(String word) {
+        return SlurmNode.words(get("AccountingStorageEnforce")).contains(word);
+    }
+
     /** Returns whether Slurm may requeue a job unless its user forbids that. */
     public boolean requeuesByDefault() {
         return get("JobRequeue").matches("(?i)1|yes|true");

@@ -15,6 +15,7 @@ public final class SlurmSnapshot implements SlurmLink {
     private final String node;
     private final Map<List<String>, String> answers = new HashMap<>();
     private @Nullable List<SlurmJob> jobs;
+    private @Nullable List<SlurmJob> pending;
 
     /** Asks nothing yet. */
     public SlurmSnapshot(String node) {
@@ -31,9 +32,13 @@ public final class SlurmSnapshot implements SlurmLink {
         return answer;
     }
 
-    /** Returns the jobs that have an allocation on the node, whatever the options are. */
+    /** Returns the pending jobs for {@code --states=PENDING}, and else those with an allocation on the node. */
     @Override
     public synchronized List<SlurmJob> jobs(String... options) throws IOException {
+        if (List.of(options).equals(List.of("--states=PENDING"))) {
+            pending = pending == null ? link.jobs(options) : pending;
+            return pending;
+        }
         if (jobs == null) {
             jobs = link.jobs("--nodelist=" + SlurmController.slurmName(node)).stream()
                     .filter(SlurmJob::isAllocated)

@@ -7,6 +7,9 @@ import java.util.Optional;
  * the same words, so these words must not change. A new fact needs a field instead.
  */
 public final class ReasonMarks {
+    /** The start of the reason of each move that a drain of the jobs orders. */
+    public static final String OF_JOB_DRAIN = "its node is drained";
+
     /**
      * The answer of a node to the leader of a reboot that has a successor. It is a text, because a leader of release
      * 0.3 shows each answer as the reason to stop.

@@ -20,6 +20,7 @@ public enum ObstacleKind {
     HELD("job-slurm", "held job", "run `scontrol release`"),
     CLOSED_PARTITION("job-slurm", "closed partition", "open the partition"),
     PARTITION_LIMIT("job-slurm", "partition that no longer admits the job", Remedies.WAIT),
+    ACCOUNT_LIMIT("job-slurm", "job above a limit of its account or QOS", "raise the limit"),
     RESERVATION_AHEAD("job-slurm", "job that would run into a reservation", Remedies.WAIT),
     DEADLINE("job-slurm", "job close to its deadline", Remedies.WAIT),
     LOST_TURN("job-slurm", "job that would lose its turn at a limit or licence", Remedies.WAIT),

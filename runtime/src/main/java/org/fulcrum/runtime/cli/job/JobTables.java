@@ -75,7 +75,7 @@ final class JobTables {
         Instant now = Instant.now();
         List<String> notes = new ArrayList<>();
         for (JsonObject job : jobs) {
-            String id = isOfSlurm(job) ? PlainText.of(row(job).knownId()) : Tables.text(job, "id");
+            String id = knownId(job);
             boolean hasEnded = Tables.text(job, "state").equals(JobRow.ENDED);
             if ((!hasEnded || job.get("stored") instanceof JsonObject)
                     && !Tables.text(job, "detail").isEmpty()) {
@@ -117,6 +117,11 @@ final class JobTables {
             }
         }
         return notes;
+    }
+
+    /** Returns the id that the user of a job knows. */
+    static String knownId(JsonObject job) {
+        return isOfSlurm(job) ? PlainText.of(row(job).knownId()) : Tables.text(job, "id");
     }
 
     private static JobRow row(JsonObject job) {

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.cli.text.Tables;
 import org.fulcrum.runtime.cli.text.Targets;
 import org.fulcrum.runtime.cli.text.Terminal;
 import org.fulcrum.runtime.cli.text.Verb;
+import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.member.service.CaughtSignal;
 import org.fulcrum.runtime.member.socket.LocalClient;
 
@@ -81,8 +82,7 @@ public abstract class MovingVerb extends Verb {
 
     private int printResult(JsonObject answer) {
         JsonObject result = answer.getAsJsonObject("result");
-        String text =
-                (answer.has("job") ? "job " + Tables.text(answer, "job") : process) + " " + Tables.text(result, "text");
+        String text = subjectOf(answer) + " " + Tables.text(result, "text");
         if (!json() && result.has("warnings")) { // a runtime of release 0.2 sends none
             for (JsonObject warning : Tables.objects(result, "warnings")) {
                 err().println("warning " + Tables.text(warning, "code") + ": " + Tables.text(warning, "text"));
@@ -90,6 +90,20 @@ public abstract class MovingVerb extends Verb {
             err().flush();
         }
         return isOk(answer) ? printText(text) : fail(ExitStatus.REFUSED, text);
+    }
+
+    /** A Slurm job keeps the name that its user has typed, which may be that of an array's task. */
+    private String subjectOf(JsonObject answer) {
+        if (!answer.has("job")) {
+            return process;
+        }
+        String id = Tables.text(answer, "job");
+        if (!answer.has("slurmId")) {
+            return "job " + id;
+        }
+        String typed = process.replaceFirst("^" + Job.SLURM_PREFIX, "").replaceFirst("/.*", "");
+        return "job " + Job.SLURM_PREFIX + (typed.matches("\\d+_\\d+") ? typed : Tables.text(answer, "slurmId")) + " ("
+                + id + ")";
     }
 
     /**

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.PlainText;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.cli.text.Amount;
 import org.fulcrum.runtime.cli.text.Table;
 import org.fulcrum.runtime.cli.text.Tables;
@@ -47,6 +49,7 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
      * @param name the id that the job's user knows
      * @param from the first node that the job has left
      * @param pauseSeconds the sum of its pauses until now
+     * @param waits whether the job has not continued; a job that has ended or hibernated since has continued
      */
     public record Entry(
             String id,
@@ -56,26 +59,35 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
             double pauseSeconds,
             String state,
             String home,
-            String detail) {
-
-        /** Returns whether the job has not continued. A job that has ended since has continued. */
-        public boolean waits() {
-            return !Set.of(JobRow.RUNNING, JobRow.MOVING, JobRow.ENDED).contains(state);
-        }
+            String detail,
+            boolean waits) {
 
         private String describeState() {
             return state.equals(JobRow.RUNNING) ? "runs on " + home : state + (detail.isEmpty() ? "" : ": " + detail);
         }
     }
 
-    /** The nodes and the time of a drain or a reboot. */
-    public record Scope(Collection<String> nodes, Instant since, Instant until) {}
+    /**
+     * The nodes and the time of a drain or a reboot.
+     *
+     * @param until {@link Instant#MAX} for a drain, which also reports the jobs that still wait after earlier orders
+     */
+    public record Scope(Collection<String> nodes, Instant since, Instant until) {
+        private Instant firstEvent(List<JobRow> rows) {
+            return rows.stream()
+                    .flatMap(row -> Stream.ofNullable(row.stored()))
+                    .filter(image -> until.equals(Instant.MAX) && image.automatic() && nodes.contains(image.node()))
+                    .map(image -> Instant.parse(image.since()))
+                    .reduce(since, BinaryOperator.minBy(Comparator.naturalOrder()));
+        }
+    }
 
     /** The pauses of one job so far. */
     private static final class Pauses {
         final String from;
         double millis;
         boolean isStored;
+        boolean isOfEarlierOrder = true;
 
         /** The time until which {@link #millis} counts; null after a live migration. */
         @Nullable
@@ -100,14 +112,15 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
         listing.addProperty("handles", true);
         while (true) {
             JsonObject jobs = verb.askAgain(listing);
+            List<JobRow> rows =
+                    Verb.isOk(jobs) ? List.of(JobJson.GSON.fromJson(jobs.get("jobs"), JobRow[].class)) : List.of();
             JsonObject request = Verb.request("console");
             request.addProperty("call", "events");
-            request.addProperty("since", scope.since.toString());
+            request.addProperty("since", scope.firstEvent(rows).toString());
             JsonObject events = Verb.isOk(jobs) ? verb.askAgain(request) : jobs;
             if (!Verb.isOk(events)) {
                 return new PauseReport(List.of(), List.of(Tables.text(events, "message")));
             }
-            List<JobRow> rows = List.of(JobJson.GSON.fromJson(jobs.get("jobs"), JobRow[].class));
             EventList list = ApiJson.read(events.get("value"), EventList.class);
             List<Entry> entries = entries(list.events(), rows, scope, Instant.now());
             if (System.nanoTime() - deadline >= 0 || entries.stream().noneMatch(entry -> mayRunSoon(entry, rows))) {
@@ -150,18 +163,9 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
         for (JobRow row : rows) {
             JobRow.Stored image = row.stored();
             Pauses pauses = byJob.get(row.id());
-            // An earlier order for the same node has stored the job.
-            if (pauses == null
-                    && image != null
-                    && image.automatic()
-                    && scope.nodes.contains(image.node())
-                    && Instant.parse(image.since()).isBefore(scope.until)) {
-                pauses = new Pauses(image.node());
-                pauses.isStored = true;
-                pauses.counted = Instant.parse(image.since());
-            }
-            if (pauses != null) {
-                if (pauses.isStored && image != null) {
+            boolean isStillStored = pauses != null && pauses.isStored && image != null;
+            if (pauses != null && (isStillStored || !pauses.isOfEarlierOrder)) {
+                if (isStillStored) {
                     pauses.countUntil(row.ended() == null ? now : Instant.parse(row.ended()));
                 }
                 entries.add(new Entry(
@@ -172,7 +176,11 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
                         Math.round(pauses.millis) / 1e3,
                         row.state(),
                         row.home(),
-                        row.status() == null ? row.detail() : "status " + row.status()));
+                        row.status() == null ? row.detail() : "status " + row.status(),
+                        row.state().equals(JobRow.STORED)
+                                ? isStillStored || image == null
+                                : !Set.of(JobRow.RUNNING, JobRow.MOVING, JobRow.ENDED)
+                                        .contains(row.state())));
             }
         }
         entries.sort(Comparator.comparing((Entry entry) -> !entry.waits()).thenComparing(entry -> -entry.pauseSeconds));
@@ -195,8 +203,11 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
                 known.countUntil(time);
                 known.isStored = false;
             }
-        } else if (scope.nodes.contains(event.node()) && time.isBefore(scope.until)) {
+        } else if (event.reason().startsWith(ReasonMarks.OF_JOB_DRAIN)
+                && scope.nodes.contains(event.node())
+                && time.isBefore(scope.until)) {
             Pauses pauses = byJob.computeIfAbsent(id, _ -> new Pauses(event.node()));
+            pauses.isOfEarlierOrder &= time.isBefore(scope.since);
             // Slurm may start a job again before its old node has recorded the hibernation.
             boolean stores = event.to().equals(Job.STORAGE)
                     && resumes.getOrDefault(id, Instant.EPOCH).isBefore(time.minusMillis(pause.millis()));

@@ -18,7 +18,6 @@ import org.fulcrum.runtime.cli.text.Targets;
 import org.fulcrum.runtime.cli.text.Verb;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
-import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
@@ -137,9 +136,8 @@ record PowerOffCommand(Verb verb, LocalClient local) {
         }
         left.stream()
                 .limit(MAX_NAMED)
-                .forEach(job -> verb.warn(
-                        "job " + JobJson.GSON.fromJson(job, JobRow.class).knownId() + " is still stored: "
-                                + Tables.text(job, "detail")));
+                .forEach(job ->
+                        verb.warn("job " + JobTables.knownId(job) + " is still stored: " + Tables.text(job, "detail")));
         return left.isEmpty()
                 ? ExitStatus.DONE
                 : verb.fail(

@@ -153,13 +153,13 @@ public final class WaitVerb extends Verb {
             print(row);
         }
         if (!row.get("status").isJsonNull() && !Tables.text(row, "detail").isEmpty()) {
-            err().println("job " + Tables.text(row, "id") + " has ended; " + Tables.text(row, "detail"));
+            err().println("job " + JobTables.knownId(row) + " has ended; " + Tables.text(row, "detail"));
             err().flush();
         }
         return row.get("status").isJsonNull()
                 ? fail(
                         ExitStatus.NO_NODE,
-                        "job " + Tables.text(row, "id") + " " + Tables.text(row, "state") + ": "
+                        "job " + JobTables.knownId(row) + " " + Tables.text(row, "state") + ": "
                                 + Tables.text(row, "detail"))
                 : row.get("status").getAsInt();
     }

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.move;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
@@ -12,10 +13,16 @@ import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.ResetRules;
 import org.fulcrum.runtime.job.examination.Examination;
+import org.fulcrum.runtime.job.examination.FileOpening;
 import org.fulcrum.runtime.job.examination.FileTarget;
 import org.fulcrum.runtime.job.examination.JobExaminer;
+import org.fulcrum.runtime.job.family.MemberChecks;
+import org.fulcrum.runtime.linux.agent.Agent;
+import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.agent.WatchedThread;
+import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.move.rules.Preflight;
+import org.fulcrum.runtime.platform.JobUser;
 
 /**
  * Makes the checks of {@link JobPreflight} that need no other node. Needs no daemon, writes no file, and neither stops
@@ -42,13 +49,32 @@ public record JobInspection(
 
     /** Returns the blockers and warnings. Fails if a file server of the job does not answer for 10 s. */
     public List<Reason> findings(FileTarget target) throws IOException {
+        return watch(() -> find(target));
+    }
+
+    /** Returns why the job's user cannot open one of some files on this node. Fails like {@link #findings}. */
+    public Optional<String> openingObstacle(List<FileOpening> files) throws IOException {
+        return watch(() -> {
+            JobUser first = MemberChecks.userOf(job.firstPid());
+            try (UserAgent agent = new UserAgent(
+                    Agent.start(node.programs()), new JobUser(job.uid(), first.gid(), first.groups()), 0)) {
+                return files.stream()
+                        .flatMap(file -> file.obstacle(agent).stream())
+                        .findFirst();
+            } catch (RuntimeException e) {
+                throw new IOException("cannot check the files of job " + job.label() + ": " + Failures.describe(e), e);
+            }
+        });
+    }
+
+    private <T> T watch(WatchedThread.Work<T> work) throws IOException {
         if (STUCK.contains(job.id())) {
             throw new IOException(
                     "an earlier access to its files has not ended; check the servers of its file systems");
         }
         try (WatchedThread thread = new WatchedThread("inspect " + job.id(), () -> false)) {
             try {
-                return thread.call(JobPreflight.LIMITS, () -> find(target), _ -> {});
+                return thread.call(JobPreflight.LIMITS, work, _ -> {});
             } finally {
                 if (thread.isGivenUp()) {
                     STUCK.add(job.id());

@@ -33,7 +33,6 @@ import org.fulcrum.runtime.job.caller.ShutdownSignals;
 import org.fulcrum.runtime.job.copy.KeptFiles;
 import org.fulcrum.runtime.job.examination.FileOpening;
 import org.fulcrum.runtime.job.examination.ProvenDirectories;
-import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.job.increment.NodeIncrements;
 import org.fulcrum.runtime.job.move.Handover;
 import org.fulcrum.runtime.job.move.Handovers;
@@ -426,12 +425,7 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
 
     @Override
     public Optional<String> openingObstacle(Job job, List<FileOpening> files) throws IOException {
-        JobUser first = MemberChecks.userOf(job.firstPid());
-        try (UserAgent agent = context().agentOf(new JobUser(job.uid(), first.gid(), first.groups()), 0)) {
-            return files.stream().flatMap(file -> file.obstacle(agent).stream()).findFirst();
-        } catch (RuntimeException e) {
-            throw new IOException("cannot check the files of job " + job.label() + ": " + Failures.describe(e), e);
-        }
+        return JobInspection.of(context(), job).openingObstacle(files);
     }
 
     @Override

@@ -71,7 +71,7 @@ public record OrderLeader(JobAccess site, PartTransfers.Sender severalParts) {
     private MoveResult hibernate(JobOrder.Hibernate order, FoundJob job) throws OperatorException {
         List<JobKey> parts = job.partsToStore().stream().map(JobRow::key).toList();
         if (parts.isEmpty()) {
-            throw new OperatorException(JobRow.STORED, "job " + job.first().id() + " is stored already");
+            throw new OperatorException(JobRow.STORED, "job " + job.first().knownId() + " is stored already");
         }
         return transfer(order, job, parts);
     }

@@ -161,8 +161,7 @@ public final class NodeSurvey {
                 inspection.job(),
                 proxy,
                 inspection.members());
-        return readiness(
-                slurmJob, step, false, forecast.check(settings.canStore(), settings.slurm()), examinerOf(inspection));
+        return readiness(slurmJob, step, false, check(forecast, inspection), examinerOf(inspection));
     }
 
     private JobReadiness unmanagedJob(SlurmJob slurmJob, BatchStep step) throws IOException {
@@ -170,7 +169,8 @@ public final class NodeSurvey {
         SlurmSettings site = hasProxy ? slurm.settings() : slurm.settings().afterEnable(settings.node());
         RequeueForecast forecast = new RequeueForecast(
                 settings.node(), SystemWork.INSTANCE, slurm, site, slurmJob, step.job(), step.task(), step::members);
-        RequeueForecast.Result checks = forecast.check(settings.canStore(), settings.slurm());
+        JobInspection inspection = inspectionOf(step, forecast);
+        RequeueForecast.Result checks = check(forecast, inspection);
         Optional<String> noProxy = step.proxyObstacle(site.batchScript(settings.node(), slurmJob.id()));
         boolean usesSteps = slurmJob.demands().nodeCount() > 1 || step.groups().runningSteps() > 0;
         if (noProxy.isPresent()) {
@@ -185,7 +185,12 @@ public final class NodeSurvey {
             checks = new RequeueForecast.Result(unknown, unknown, checks.protect(), false);
         }
         boolean isHypothetical = hasDaemon || !hasProxy && !step.holdsPart();
-        return readiness(slurmJob, step, isHypothetical, checks, examinerOf(inspectionOf(step, forecast)));
+        return readiness(slurmJob, step, isHypothetical, checks, examinerOf(inspection));
+    }
+
+    private RequeueForecast.Result check(RequeueForecast forecast, JobInspection inspection) {
+        return forecast.check(
+                settings.canStore(), settings.slurm(), Optional.of(inspection).filter(_ -> DefaultPaths.uid() == 0));
     }
 
     private JobReadiness readiness(

@@ -44,8 +44,9 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
         if (job.parts().size() > 1 && name.isWholeJob()) {
             throw new OperatorException(
                     "has-parts",
-                    "job " + job.id() + " has " + job.parts().size() + " parts, which move one by one; name one, as in "
-                            + job.id() + "/" + job.parts().getLast().name());
+                    "job " + job.knownId() + " has " + job.parts().size()
+                            + " parts, which move one by one; name one, as in " + job.knownId() + "/"
+                            + job.parts().getLast().name());
         }
         return await(
                 job,
@@ -98,6 +99,9 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
     private JsonObject await(JobRow job, CompletableFuture<MoveResult> result) throws OperatorException, IOException {
         JsonObject answer = reply.await(move -> move.job().equals(Optional.of(job.id())), result);
         answer.addProperty("job", name.label(job));
+        if (job.slurm() != null) {
+            answer.addProperty("slurmId", job.slurm().id());
+        }
         return answer;
     }
 

@@ -9,10 +9,12 @@ import java.util.Set;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.examination.FileOpening;
+import org.fulcrum.runtime.slurm.AccountLimits;
 import org.fulcrum.runtime.slurm.JobStreams;
 import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
+import org.fulcrum.runtime.slurm.SlurmPartition;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.requeue.forecast.HandoverTimes;
 import org.fulcrum.runtime.slurm.requeue.forecast.NextStart;
@@ -43,24 +45,51 @@ record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge)
         Optional<String> rival = plan.purpose() != NextStart.Purpose.HOLD && Rivals.arePossible(job)
                 ? Rivals.firstReason(job, cluster.pending().get(maxAge), plan.purpose() != NextStart.Purpose.REBOOT)
                 : Optional.empty();
-        long minutes = job.leftMinutes(nowMillis);
+        List<SlurmPartition> partitions = cluster.partitions().get(maxAge);
+        Optional<SlurmPartition> partition = partitions.stream()
+                .filter(found -> found.name().equals(job.demands().partition()))
+                .findFirst();
+        // A job that a person resumes may wait for any cause.
+        boolean mustStart = plan.purpose() != NextStart.Purpose.HOLD;
+        boolean mayTest = mustStart && context.mayTestSubmissions();
         return new NextStart(
                 job,
                 plan,
                 new NextStart.Facts(
                         nowMillis / 1000,
                         settings,
-                        cluster.partitions().get(ClusterFacts.SHARED_AGE),
+                        partitions,
                         cluster.nodes().get(maxAge),
                         cluster.reservations().get(maxAge),
                         check.job().position() == 0
                                 ? context.openingObstacle(check.job(), openings(settings))
                                 : Optional.empty(),
                         rival,
-                        rival.isEmpty()
-                                ? Optional.empty()
-                                : new Placeholder(context.slurm(), "fulcrum-turn", job, minutes, Set.of(), _ -> {})
-                                        .refusalAsOwner()));
+                        mayTest && rival.isPresent()
+                                ? placeholder(job.leftMinutes(nowMillis)).refusalAsOwner()
+                                : Optional.empty(),
+                        mayTest
+                                        && partition
+                                                .filter(found -> found.mayRefuse(job))
+                                                .isPresent()
+                                ? placeholder(1).refusalOfPartition()
+                                : Optional.empty(),
+                        mustStart && settings.enforces("limits")
+                                ? AccountLimits.read(
+                                                context.slurm(),
+                                                check.job().user(),
+                                                job.owner().uid())
+                                        .against(
+                                                job,
+                                                partition
+                                                        .map(found -> found.get("QoS"))
+                                                        .orElse(""),
+                                                settings.enforces("safe"))
+                                : Optional.empty()));
+    }
+
+    private Placeholder placeholder(long minutes) {
+        return new Placeholder(context.slurm(), "fulcrum-turn", check.slurmJob(), minutes, Set.of(), _ -> {});
     }
 
     private NextStart.Plan plan(Optional<String> destination, MoveCause cause, Duration downtime) {

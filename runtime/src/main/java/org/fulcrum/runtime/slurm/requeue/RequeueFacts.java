@@ -28,6 +28,11 @@ interface RequeueFacts {
     /** Returns the text of a batch script. */
     String script(SlurmSettings settings, String slurmId);
 
+    /** Returns whether {@code sbatch --test-only} may run, which uses up a job id, and runs the site's plugins. */
+    default boolean mayTestSubmissions() {
+        return true;
+    }
+
     /** Returns why the user of a job cannot open one of some files on this node. */
     Optional<String> openingObstacle(Job job, List<FileOpening> files) throws IOException;
 }

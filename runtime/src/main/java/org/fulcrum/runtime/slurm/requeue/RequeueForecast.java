@@ -15,6 +15,7 @@ import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.examination.FileOpening;
+import org.fulcrum.runtime.job.move.JobInspection;
 import org.fulcrum.runtime.job.network.PartMounts;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.SlurmRules;
@@ -59,9 +60,14 @@ public record RequeueForecast(
         return new SlurmParticipant(self, job, () -> task);
     }
 
-    /** Makes the checks. {@code canStore} is true if the node has a checkpoint directory. */
-    public Result check(boolean canStore, SlurmRules rules) {
-        Facts facts = new Facts();
+    /**
+     * Makes the checks.
+     *
+     * @param canStore whether the node has a checkpoint directory
+     * @param inspection empty without the rights of root
+     */
+    public Result check(boolean canStore, SlurmRules rules, Optional<JobInspection> inspection) {
+        Facts facts = new Facts(inspection);
         Optional<Reason> tracking =
                 settings.trackingObstacle().map(problem -> Obstacle.SLURM.blocker(problem.describe()));
         if (tracking.isPresent()) {
@@ -76,9 +82,10 @@ public record RequeueForecast(
         }
         try {
             RequeueCheck check = RequeueCheck.of(facts, job, Duration.ZERO);
-            Prospect hibernate = Prospect.of(
-                    check.require(forecast(check, Optional.of(Job.STORAGE))).warnings());
-            return new Result(hibernate.and(migration(check, canStore)), hibernate, protect, check.needsStorage());
+            Prospect hibernate = Prospect.of(check.require(forecast(facts, check, Optional.of(Job.STORAGE)))
+                    .warnings());
+            return new Result(
+                    hibernate.and(migration(facts, check, canStore)), hibernate, protect, check.needsStorage());
         } catch (OperatorException e) {
             return new Result(refusal(e), refusal(e), protect, false);
         } catch (IOException e) {
@@ -87,15 +94,15 @@ public record RequeueForecast(
         }
     }
 
-    private NextStart forecast(RequeueCheck check, Optional<String> destination) throws IOException {
-        return new NextStartCheck(new Facts(), check, Duration.ZERO)
-                .forecast(destination, MoveCause.ORDER, Duration.ZERO);
+    private static NextStart forecast(Facts facts, RequeueCheck check, Optional<String> destination)
+            throws IOException {
+        return new NextStartCheck(facts, check, Duration.ZERO).forecast(destination, MoveCause.ORDER, Duration.ZERO);
     }
 
-    private Prospect migration(RequeueCheck check, boolean canStore) throws IOException {
+    private static Prospect migration(Facts facts, RequeueCheck check, boolean canStore) throws IOException {
         try {
             check.requireMovable(canStore);
-            RequeueCheck unusedCheck = check.require(forecast(check, Optional.empty()));
+            RequeueCheck unusedCheck = check.require(forecast(facts, check, Optional.empty()));
             return Prospect.of(check.powerSavingBlocker(0).filter(_ -> !check.needsStorage()).stream()
                     .toList());
         } catch (OperatorException e) {
@@ -145,6 +152,17 @@ public record RequeueForecast(
     }
 
     private final class Facts implements RequeueFacts {
+        private final Optional<JobInspection> inspection;
+
+        Facts(Optional<JobInspection> inspection) {
+            this.inspection = inspection;
+        }
+
+        @Override
+        public boolean mayTestSubmissions() {
+            return false;
+        }
+
         @Override
         public String self() {
             return self;
@@ -180,10 +198,9 @@ public record RequeueForecast(
             return current.batchScript(self, slurmId);
         }
 
-        /** Only the daemon's check before a handover has an agent for this. */
         @Override
-        public Optional<String> openingObstacle(Job examined, List<FileOpening> files) {
-            return Optional.empty();
+        public Optional<String> openingObstacle(Job examined, List<FileOpening> files) throws IOException {
+            return inspection.isPresent() ? inspection.get().openingObstacle(files) : Optional.empty();
         }
     }
 }

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.MoveCost;
+import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.junit.jupiter.api.Test;
 
-/** The drain of n1 and n2 lasts until 500 s. The report is made at 600 s. */
+/** The drain of n1 and n2 lasts from 5 s to 500 s. The report is made at 600 s. */
 class PauseReportTest {
     private static final String ID = "j-aaaaaaaaaaaa";
     private static final String RUNNING = "state: running, home: n3";
@@ -22,6 +23,8 @@ class PauseReportTest {
             "state: stored, home: '', stored: {since: '1970-01-01T00:01:40Z', node: n1, automatic: true, resumingOn: ''}";
 
     private final List<ClusterEvent> events = new ArrayList<>();
+
+    private String reason = ReasonMarks.OF_JOB_DRAIN + ", and no other node has room";
 
     private void move(long seconds, String job, String from, String to, double totalMillis, double frozenMillis) {
         boolean resumes = from.equals(Job.STORAGE);
@@ -35,7 +38,7 @@ class PauseReportTest {
                 "",
                 "",
                 false,
-                "",
+                reason,
                 ClusterEvent.Result.DONE,
                 "job " + job + " " + new MoveCost(from, to, 5 << 20, totalMillis, frozenMillis).describe(),
                 List.of(),
@@ -47,7 +50,8 @@ class PauseReportTest {
         JobRow row = JobJson.GSON.fromJson(
                 "{id: " + ID + ", user: ann, detail: '', slurm: {id: '8', handle: '6_2'}, " + fields + "}",
                 JobRow.class);
-        PauseReport.Scope scope = new PauseReport.Scope(List.of("n1", "n2"), Instant.EPOCH, Instant.ofEpochSecond(500));
+        PauseReport.Scope scope =
+                new PauseReport.Scope(List.of("n1", "n2"), Instant.ofEpochSecond(5), Instant.ofEpochSecond(500));
         return PauseReport.entries(events, List.of(row), scope, Instant.ofEpochSecond(600)).stream()
                 .map(job -> job.name() + " " + job.from() + " " + job.pauseSeconds() + (job.waits() ? " waits" : ""))
                 .toList();
@@ -74,6 +78,7 @@ class PauseReportTest {
         move(200, ID, "n3", Job.STORAGE, 1_000, 1_000);
         move(300, ID, Job.STORAGE, "n3", 1_000, 1_000);
         assertEquals(List.of("slurm/6_2 n1 65.0"), report(RUNNING));
+        assertEquals(List.of("slurm/6_2 n1 65.0"), report(STORED));
     }
 
     @Test
@@ -87,8 +92,16 @@ class PauseReportTest {
 
     @Test
     void jobThatAnEarlierDrainHasStoredStillWaits() {
-        assertEquals(List.of("slurm/6_2 n1 500.0 waits"), report(STORED));
-        assertEquals(List.of(), report(STORED.replace("true", "false")));
+        move(2, ID, "n1", Job.STORAGE, 1_000, 1_000);
+        assertEquals(List.of("slurm/6_2 n1 599.0 waits"), report(STORED));
+        assertEquals(List.of(), report(RUNNING));
+    }
+
+    @Test
+    void preemptedJobIsNotTheFaultOfTheDrain() {
+        reason = "Slurm preempts it";
+        move(100, ID, "n1", Job.STORAGE, 1_000, 1_000);
+        assertEquals(List.of(), report(STORED));
     }
 
     @Test

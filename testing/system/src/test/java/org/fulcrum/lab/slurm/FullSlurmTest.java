@@ -145,7 +145,7 @@ class FullSlurmTest extends SlurmSite {
         try (BatchJob job = new BatchJob(lab, "--array 1-3%1", SCRIPT)) {
             String task = run("squeue -h -t R -o %i");
             try {
-                assertContains(job.name() + " trial of nobody", run("fulcrum drain n1 --jobs --plan 2>&1"));
+                assertContains("slurm/" + task + " ", run("fulcrum drain n1 --jobs --plan 2>&1"));
                 assertEquals("", run("fulcrum drain n1 --jobs --plan 2>&1 | grep warning || true"));
                 run("fulcrum migrate --job slurm/" + task + " n2");
                 assertEquals(

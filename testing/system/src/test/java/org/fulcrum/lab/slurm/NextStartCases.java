@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.lab.Lab;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests jobs that a real Slurm would not start again after a requeue. Each subclass has one release. */
 abstract class NextStartCases extends SlurmSite {
@@ -36,6 +38,7 @@ abstract class NextStartCases extends SlurmSite {
             run("chmod 600 " + inputs + "/data");
             assertContains("the user cannot read " + inputs + "/data", attempt("fulcrum hibernate " + job.name()));
             run("rm " + inputs + "/data");
+            assertContains("/data does not exist", BatchJob.shell(lab, "n1", "fulcrum survey --json"));
             assertContains("/data does not exist", attempt("fulcrum drain n1 --jobs --plan"));
             assertUntouched(job);
         }
@@ -154,6 +157,33 @@ abstract class NextStartCases extends SlurmSite {
                 run("scontrol update PartitionName=short MaxTime=60");
             }
             assertEndsOn("n2", job);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "sacctmgr -i modify qos single set MaxJobsPerUser= | 0 | 1 | the QOS single has MaxJobsPU=0",
+                "sacctmgr -i modify account lab set GrpTRES=cpu= | 1 | -1 | the account lab has GrpTRES=cpu=1",
+                "sacctmgr -i modify qos single set GrpTRESMins=cpu= | 40 | -1 | has GrpTRESMins=cpu=40",
+                "scontrol update PartitionName=all AllowGroups= | root | ALL | the partition all no longer admits it",
+                "scontrol update PartitionName=all AllowAccounts= | science | ALL | the partition all no longer admits it",
+                "scontrol update PartitionName=all MinNodes= | 2 | 0 | the partition all no longer admits it"
+            })
+    void jobStaysWhileTheSiteWouldNotAdmitItAgain(String command, String lowered, String usual, String cause)
+            throws IOException {
+        run("sacctmgr -i add account science || true");
+        try (BatchJob job = new BatchJob(lab, "-q single -c 2 -t 20", SCRIPT)) {
+            try {
+                run(command + lowered);
+                awaitText(cause, "fulcrum explain --job " + job.name() + " n2");
+                assertContains(cause, job.migrate("n2").errors());
+            } finally {
+                run(command + usual);
+            }
+            awaitOutput("0", "n3", "fulcrum explain --job " + job.name() + " n2 >/dev/null; echo $?");
+            assertUntouched(job);
         }
     }
 

@@ -92,7 +92,7 @@ class SlurmHandoverTest extends SlurmSite {
             assertEquals(List.of("1", "137"), List.of(job.text("processors"), job.text("status")));
             run("scancel " + job.id());
             job.await("term");
-            assertTrue(run("fulcrum events").contains("(" + job.name() + ")"));
+            assertTrue(run("fulcrum events").contains(job.name() + " (j-"));
         }
     }
 
@@ -294,7 +294,7 @@ class SlurmHandoverTest extends SlurmSite {
             Lab.CommandResult drained = lab.exec("n3", TIMEOUT, "fulcrum", "drain", "n1", "--wait");
 
             assertTrue(drained.requireSuccess().startsWith("n1 is drained"), drained::text);
-            assertTrue(drained.errors().contains("is Slurm job " + job.id()), drained::errors);
+            assertTrue(drained.errors().contains("job " + job.name() + " (j-"), drained::errors);
         }
     }
 

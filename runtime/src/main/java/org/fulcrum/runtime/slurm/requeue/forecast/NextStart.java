@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.slurm.AccountLimits;
 import org.fulcrum.runtime.slurm.SiteReservations;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
@@ -49,6 +50,8 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
      * @param streamObstacle why the job's user cannot open one of its standard streams by name
      * @param rivalReason the reason for which one of the job's {@link Rivals} waits
      * @param placeholderRefusal why Slurm would refuse the placeholder that keeps the job's turn
+     * @param partitionRefusal why the partition would refuse a new job of the same user and size
+     * @param exceededLimit see {@link AccountLimits#against}
      */
     public record Facts(
             long nowSeconds,
@@ -58,13 +61,15 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
             SiteReservations reservations,
             Optional<String> streamObstacle,
             Optional<String> rivalReason,
-            Optional<String> placeholderRefusal) {}
+            Optional<String> placeholderRefusal,
+            Optional<String> partitionRefusal,
+            Optional<String> exceededLimit) {}
 
     /** Returns the blockers and warnings. Each text continues a sentence about the job, and ends with a remedy. */
     public List<Reason> findings() {
         Stream<Reason> harms =
                 Stream.of(closedStream(), deadline(), droppedLicences()).flatMap(Optional::stream);
-        Stream<Reason> delays = Stream.of(hold(), partition(), reservation(), turn())
+        Stream<Reason> delays = Stream.of(hold(), partition(), admission(), reservation(), turn())
                 .flatMap(Optional::stream)
                 .flatMap(cause -> switch (plan.purpose) {
                     case MIGRATION, REBOOT ->
@@ -134,6 +139,16 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
                         : Optional.of(ObstacleKind.CLOSED_PARTITION.blocker("the partition " + partition.name()
                                 + " is closed; run `scontrol update PartitionName=" + partition.name()
                                 + " State=UP`")));
+    }
+
+    private Optional<Reason> admission() {
+        return facts.partitionRefusal
+                .filter(_ -> partition().isEmpty())
+                .map(cause -> ObstacleKind.PARTITION_LIMIT.blocker(
+                        "the partition " + job.demands().partition() + " no longer admits it (" + cause
+                                + "); change the partition's settings"))
+                .or(() -> facts.exceededLimit.map(
+                        limit -> ObstacleKind.ACCOUNT_LIMIT.blocker(limit + "; let the job end, or raise that limit")));
     }
 
     private long startSeconds() {

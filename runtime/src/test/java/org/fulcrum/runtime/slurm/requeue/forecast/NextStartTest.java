@@ -33,6 +33,8 @@ class NextStartTest {
     private Optional<String> stream = Optional.empty();
     private Optional<String> rival = Optional.empty();
     private Optional<String> refusal = Optional.empty();
+    private Optional<String> partitionRefusal = Optional.empty();
+    private Optional<String> limit = Optional.empty();
     private String version = "24.11.5";
     private String requeuesByDefault = "1";
     private boolean closesNode = true;
@@ -60,7 +62,9 @@ class NextStartTest {
                                 new SiteReservations(reservations),
                                 stream,
                                 rival,
-                                refusal))
+                                refusal,
+                                partitionRefusal,
+                                limit))
                 .findings().stream()
                         .map(reason -> reason.severity() == Reason.Severity.BLOCKER ? reason.kind() : "warning")
                         .collect(Collectors.joining(" "));
@@ -88,6 +92,15 @@ class NextStartTest {
         job.put("Requeue", "0");
         requeuesByDefault = siteDefault;
         assertEquals(expected, findings(purpose));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MIGRATION, account-limit, partition-limit", "STORAGE, warning, warning"})
+    void changedRulesOfTheSiteAreADelay(Purpose purpose, String ofAccount, String ofPartition) {
+        limit = Optional.of("the QOS normal has MaxJobsPU=0");
+        assertEquals(ofAccount, findings(purpose));
+        partitionRefusal = Optional.of("Node count specification invalid");
+        assertEquals(ofPartition, findings(purpose));
     }
 
     @ParameterizedTest
