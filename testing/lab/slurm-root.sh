@@ -41,7 +41,7 @@ relocate() {
   local -a loader=()
   [ -z "$suite" ] || loader=(--set-interpreter "$root/$(find . -type f -name ld-linux-x86-64.so.2 -printf %P)")
   for file in $(realpath -e bin/*) usr/lib/x86_64-linux-gnu/slurm-wlm/*.so; do
-    [ ! -L "$file" ] && [ "$(head -c 4 "$file" | tail -c 3)" = ELF ] || continue
+    [[ ! -L $file && $(head -c 4 "$file" | tail -c 3) == ELF ]] || continue
     patchelf --force-rpath --set-rpath "$libraries/slurm-wlm:$libraries:$root/lib/x86_64-linux-gnu" "$file"
     [[ $file == usr/lib/* || ${#loader[@]} -eq 0 ]] || patchelf "${loader[@]}" "$file"
   done

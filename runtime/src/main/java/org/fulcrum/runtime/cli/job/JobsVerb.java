@@ -5,9 +5,9 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.fulcrum.runtime.cli.select.JobFilter;
 import org.fulcrum.runtime.cli.select.ProcessFilter;
 import org.fulcrum.runtime.cli.select.ProgramWords;
@@ -45,24 +45,31 @@ public final class JobsVerb extends ListingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        JsonObject request = request("jobs");
-        request.addProperty("handles", true);
-        request.addProperty("totals", true);
-        JsonObject answer = require(node, request);
         words = ProgramWords.meanAll(words) ? List.of() : words;
-        Set<JsonElement> named = new HashSet<>();
+        JsonObject answer = require(node, words.isEmpty() ? withSlurm(request("jobs")) : request("jobs"));
+        Map<JsonElement, JsonObject> named = new HashMap<>();
         for (String word : ProgramWords.resolve(this, node, words).names()) {
-            Tables.objects(require(node, ProgramWords.question(word)), "jobs").forEach(job -> named.add(job.get("id")));
+            Tables.objects(require(node, withSlurm(ProgramWords.question(word))), "jobs")
+                    .forEach(job -> named.put(job.get("id"), job));
         }
         List<JsonObject> jobs = filter.jobs(this, node, answer).stream()
-                .filter(job -> words.isEmpty() || named.contains(job.get("id")))
+                .filter(job -> words.isEmpty() || named.containsKey(job.get("id")))
                 .toList();
+        jobs.forEach(
+                job -> job.add("slurm", named.getOrDefault(job.get("id"), job).get("slurm")));
         printRows(JobTables.COLUMNS, jobs, JobFilter.isOwn(answer), JobTables.notes(jobs));
         JobFilter.warnOfSilentNodes(this, answer);
         if (jobs.isEmpty() && filter.isSet() && !json()) {
             warn("no job fits the filters");
         }
         return jobs.isEmpty() && !words.isEmpty() ? fail(ExitStatus.REFUSED, "no such job") : ExitStatus.DONE;
+    }
+
+    /** Lets the node ask Slurm for the names and the totals of the jobs. */
+    private static JsonObject withSlurm(JsonObject request) {
+        request.addProperty("handles", true);
+        request.addProperty("totals", true);
+        return request;
     }
 
     /** Prints the output of {@code ps --tree}: the living jobs that use the local node, or all living jobs. */
