@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The limits and the usage of a user's associations and of all QOS. The usage includes the running jobs. So a job fits
@@ -106,10 +107,7 @@ public record AccountLimits(List<String> lines) {
                                     + " " + group(line, "(?:" + uid + "|\\S+\\(" + uid + "\\))", "PU"))
                     .forEach(line -> levels.add(new Level("the QOS " + qos, true, SlurmNode.fieldsOf(line))));
         }
-        List<Map<String, String>> associations = lines.stream()
-                .filter(line -> line.startsWith("ClusterName="))
-                .map(SlurmNode::fieldsOf)
-                .toList();
+        List<Map<String, String>> associations = associations();
         for (String partition : List.of(job.demands().partition(), "")) {
             Optional<Map<String, String>> own = find(associations, owner.account(), ".*\\(" + uid + "\\)", partition);
             if (own.isPresent()) {
@@ -117,16 +115,34 @@ public record AccountLimits(List<String> lines) {
                 break;
             }
         }
-        String account = owner.account();
-        for (int depth = 0; depth < MAX_DEPTH && !account.isEmpty(); depth++) {
+        for (String account : withParents(owner.account())) {
             Map<String, String> fields =
                     new TreeMap<>(find(associations, account, "", "").orElse(Map.of()));
-            String parent = fields.getOrDefault("ParentAccount", "").replaceFirst("\\(.*", "");
             fields.keySet().removeIf(key -> !key.startsWith("Grp")); // a user's association has inherited the others
             levels.add(new Level("the account " + account, false, fields));
-            account = parent;
         }
         return levels;
+    }
+
+    /** Returns an account of the user, followed by the accounts above it. */
+    List<String> withParents(String account) {
+        List<Map<String, String>> associations = associations();
+        return Stream.iterate(
+                        account,
+                        name -> !name.isEmpty(),
+                        name -> find(associations, name, "", "")
+                                .map(fields ->
+                                        fields.getOrDefault("ParentAccount", "").replaceFirst("\\(.*", ""))
+                                .orElse(""))
+                .limit(MAX_DEPTH)
+                .toList();
+    }
+
+    private List<Map<String, String>> associations() {
+        return lines.stream()
+                .filter(line -> line.startsWith("ClusterName="))
+                .map(SlurmNode::fieldsOf)
+                .toList();
     }
 
     /** Returns the limits of a QOS for one account or user. */

@@ -42,18 +42,7 @@ public record Placeholder(
 
     /** Returns why Slurm would refuse {@link #submitAsOwner} with licences. Submits nothing. */
     public Optional<String> refusalAsOwner() throws IOException {
-        return test(optionsOfOwner(true));
-    }
-
-    /** Returns why the model's partition would refuse a job of its user and size. Submits nothing. */
-    public Optional<String> refusalOfPartition() throws IOException {
-        List<String> options = optionsOfOwner(false);
-        int nodes = model.demands().nodeCount();
-        options.addAll(List.of("--nodes=" + nodes, "--ntasks=" + nodes));
-        return test(options).filter(cause -> cause.matches("(?i).*(partition|node count).*"));
-    }
-
-    private Optional<String> test(List<String> options) throws IOException {
+        List<String> options = optionsOfOwner(true);
         options.add("--test-only");
         try {
             slurm.run(command(options).toArray(String[]::new));

@@ -9,8 +9,11 @@ import java.util.Set;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.examination.FileOpening;
+import org.fulcrum.runtime.member.access.SystemAccounts;
+import org.fulcrum.runtime.security.Account;
 import org.fulcrum.runtime.slurm.AccountLimits;
 import org.fulcrum.runtime.slurm.JobStreams;
+import org.fulcrum.runtime.slurm.PartitionAccess;
 import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -29,6 +32,8 @@ import org.fulcrum.runtime.slurm.requeue.ticket.SideFiles;
 record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge) {
     /** From this release on, Slurm creates the missing directories of a job's output. */
     private static final int RELEASE_WITH_DIRECTORIES = 2302;
+
+    private static final SystemAccounts USERS = new SystemAccounts();
 
     /**
      * Returns the forecast for a destination, or for any other node.
@@ -51,7 +56,6 @@ record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge)
                 .findFirst();
         // A job that a person resumes may wait for any cause.
         boolean mustStart = plan.purpose() != NextStart.Purpose.HOLD;
-        boolean mayTest = mustStart && context.mayTestSubmissions();
         return new NextStart(
                 job,
                 plan,
@@ -65,27 +69,35 @@ record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge)
                                 ? context.openingObstacle(check.job(), openings(settings))
                                 : Optional.empty(),
                         rival,
-                        mayTest && rival.isPresent()
+                        rival.isPresent() && context.mayTestSubmissions()
                                 ? placeholder(job.leftMinutes(nowMillis)).refusalAsOwner()
                                 : Optional.empty(),
-                        mayTest
-                                        && partition
-                                                .filter(found -> found.mayRefuse(job))
-                                                .isPresent()
-                                ? placeholder(1).refusalOfPartition()
+                        mustStart && partition.isPresent()
+                                ? new PartitionAccess(
+                                                context.slurm(),
+                                                settings,
+                                                job,
+                                                check.job().user(),
+                                                this::groups)
+                                        .settingAgainst(partition.get())
                                 : Optional.empty(),
                         mustStart && settings.enforces("limits")
-                                ? AccountLimits.read(
-                                                context.slurm(),
-                                                check.job().user(),
-                                                job.owner().uid())
-                                        .against(
-                                                job,
-                                                partition
-                                                        .map(found -> found.get("QoS"))
-                                                        .orElse(""),
-                                                settings.enforces("safe"))
+                                ? exceededLimit(settings, partition)
                                 : Optional.empty()));
+    }
+
+    private Set<String> groups() {
+        return USERS.find(Integer.toUnsignedString(check.slurmJob().owner().uid()))
+                .map(Account::groups)
+                .orElse(Set.of());
+    }
+
+    private Optional<String> exceededLimit(SlurmSettings settings, Optional<SlurmPartition> partition)
+            throws IOException {
+        SlurmJob job = check.slurmJob();
+        return AccountLimits.read(
+                        context.slurm(), check.job().user(), job.owner().uid())
+                .against(job, partition.map(found -> found.get("QoS")).orElse(""), settings.enforces("safe"));
     }
 
     private Placeholder placeholder(long minutes) {

@@ -167,9 +167,9 @@ abstract class NextStartCases extends SlurmSite {
                 "sacctmgr -i modify qos single set MaxJobsPerUser= | 0 | 1 | the QOS single has MaxJobsPU=0",
                 "sacctmgr -i modify account lab set GrpTRES=cpu= | 1 | -1 | the account lab has GrpTRES=cpu=1",
                 "sacctmgr -i modify qos single set GrpTRESMins=cpu= | 40 | -1 | has GrpTRESMins=cpu=40",
-                "scontrol update PartitionName=all AllowGroups= | root | ALL | the partition all no longer admits it",
-                "scontrol update PartitionName=all AllowAccounts= | science | ALL | the partition all no longer admits it",
-                "scontrol update PartitionName=all MinNodes= | 2 | 0 | the partition all no longer admits it"
+                "scontrol update PartitionName=all AllowGroups= | root | ALL | all now has AllowGroups=root",
+                "scontrol update PartitionName=all AllowAccounts= | science | ALL | all now has AllowAccounts=science",
+                "scontrol update PartitionName=all MinNodes= | 2 | 0 | all now has MinNodes=2"
             })
     void jobStaysWhileTheSiteWouldNotAdmitItAgain(String command, String lowered, String usual, String cause)
             throws IOException {

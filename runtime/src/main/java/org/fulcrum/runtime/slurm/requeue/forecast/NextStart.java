@@ -8,6 +8,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.slurm.AccountLimits;
+import org.fulcrum.runtime.slurm.PartitionAccess;
 import org.fulcrum.runtime.slurm.SiteReservations;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.SlurmNode;
@@ -50,7 +51,7 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
      * @param streamObstacle why the job's user cannot open one of its standard streams by name
      * @param rivalReason the reason for which one of the job's {@link Rivals} waits
      * @param placeholderRefusal why Slurm would refuse the placeholder that keeps the job's turn
-     * @param partitionRefusal why the partition would refuse a new job of the same user and size
+     * @param partitionSetting see {@link PartitionAccess#settingAgainst}
      * @param exceededLimit see {@link AccountLimits#against}
      */
     public record Facts(
@@ -62,7 +63,7 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
             Optional<String> streamObstacle,
             Optional<String> rivalReason,
             Optional<String> placeholderRefusal,
-            Optional<String> partitionRefusal,
+            Optional<String> partitionSetting,
             Optional<String> exceededLimit) {}
 
     /** Returns the blockers and warnings. Each text continues a sentence about the job, and ends with a remedy. */
@@ -130,23 +131,16 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
     private Optional<Reason> partition() {
         return facts.partitions.stream()
                 .filter(partition -> partition.name().equals(job.demands().partition()))
+                .filter(partition -> !partition.startsJobs())
                 .findFirst()
-                .flatMap(partition -> partition.startsJobs()
-                        ? partition
-                                .keyAgainst(job)
-                                .map(key -> ObstacleKind.PARTITION_LIMIT.blocker("the partition " + partition.name()
-                                        + " now has " + key + "=" + partition.get(key) + "; change that setting"))
-                        : Optional.of(ObstacleKind.CLOSED_PARTITION.blocker("the partition " + partition.name()
-                                + " is closed; run `scontrol update PartitionName=" + partition.name()
-                                + " State=UP`")));
+                .map(partition -> ObstacleKind.CLOSED_PARTITION.blocker("the partition " + partition.name()
+                        + " is closed; run `scontrol update PartitionName=" + partition.name() + " State=UP`"));
     }
 
     private Optional<Reason> admission() {
-        return facts.partitionRefusal
-                .filter(_ -> partition().isEmpty())
-                .map(cause -> ObstacleKind.PARTITION_LIMIT.blocker(
-                        "the partition " + job.demands().partition() + " no longer admits it (" + cause
-                                + "); change the partition's settings"))
+        return facts.partitionSetting
+                .map(setting -> ObstacleKind.PARTITION_LIMIT.blocker(
+                        "the partition " + job.demands().partition() + " now has " + setting + "; change that setting"))
                 .or(() -> facts.exceededLimit.map(
                         limit -> ObstacleKind.ACCOUNT_LIMIT.blocker(limit + "; let the job end, or raise that limit")));
     }

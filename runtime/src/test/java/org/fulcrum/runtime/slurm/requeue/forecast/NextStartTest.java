@@ -33,7 +33,7 @@ class NextStartTest {
     private Optional<String> stream = Optional.empty();
     private Optional<String> rival = Optional.empty();
     private Optional<String> refusal = Optional.empty();
-    private Optional<String> partitionRefusal = Optional.empty();
+    private Optional<String> partitionSetting = Optional.empty();
     private Optional<String> limit = Optional.empty();
     private String version = "24.11.5";
     private String requeuesByDefault = "1";
@@ -63,7 +63,7 @@ class NextStartTest {
                                 stream,
                                 rival,
                                 refusal,
-                                partitionRefusal,
+                                partitionSetting,
                                 limit))
                 .findings().stream()
                         .map(reason -> reason.severity() == Reason.Severity.BLOCKER ? reason.kind() : "warning")
@@ -99,7 +99,7 @@ class NextStartTest {
     void changedRulesOfTheSiteAreADelay(Purpose purpose, String ofAccount, String ofPartition) {
         limit = Optional.of("the QOS normal has MaxJobsPU=0");
         assertEquals(ofAccount, findings(purpose));
-        partitionRefusal = Optional.of("Node count specification invalid");
+        partitionSetting = Optional.of("MinNodes=2");
         assertEquals(ofPartition, findings(purpose));
     }
 
@@ -127,17 +127,8 @@ class NextStartTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "State=DOWN, closed-partition",
-        "State=INACTIVE, closed-partition",
-        "State=DRAIN, ''",
-        "'DenyAccounts=arts,science', partition-limit",
-        "DenyAccounts=sciences, ''",
-        "DenyQos=normal, partition-limit",
-        "AllowQos=long, partition-limit",
-        "'AllowQos=long,normal', ''"
-    })
-    void partitionMustStillAdmitTheJob(String setting, String expected) {
+    @CsvSource({"State=DOWN, closed-partition", "State=INACTIVE, closed-partition", "State=DRAIN, ''"})
+    void partitionMustStillStartJobs(String setting, String expected) {
         partition.putAll(fields(setting));
         assertEquals(expected, findings(Purpose.REBOOT));
     }
