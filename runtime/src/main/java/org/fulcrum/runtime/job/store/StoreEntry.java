@@ -97,8 +97,7 @@ public record StoreEntry(
      * Returns whether the job was cancelled in Slurm. It counts as ended, but a new Slurm job can still continue it.
      */
     public boolean isCancelled() {
-        return files.contains(ImageDirectory.CANCELLED)
-                && label.filter(found -> found.job().isOfSlurm()).isPresent();
+        return files.contains(ImageDirectory.CANCELLED) && label.isPresent();
     }
 
     /** Returns whether the old home has not finished its work here. */
