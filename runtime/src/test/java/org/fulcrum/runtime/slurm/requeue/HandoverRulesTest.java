@@ -127,7 +127,7 @@ class HandoverRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "CANCELLED, queued, END",
+        "CANCELLED, queued, CANCEL",
         "TIMEOUT, stored, NONE",
         "PENDING, stored, QUEUE",
         "PENDING, held, NONE",
@@ -177,7 +177,7 @@ class HandoverRulesTest {
         "TIMEOUT, j-a, 5, 1, none",
         "RUNNING, j-other, 5, 1, none",
         "PENDING, j-a, 5, 1, still has",
-        "CANCELLED, j-a, 5, 1, cancelled",
+        "CANCELLED, j-a, 5, 1, none",
         "TIMEOUT, j-a, 6, 1, another job",
         "TIMEOUT, j-a, 5, 2, --nodes=1"
     })

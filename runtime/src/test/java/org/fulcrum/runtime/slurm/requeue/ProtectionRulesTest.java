@@ -93,7 +93,7 @@ class ProtectionRulesTest {
         "PENDING, JobHeldUser, NONE",
         "RUNNING, None, NONE",
         "TIMEOUT, None, END",
-        "CANCELLED, None, END",
+        "CANCELLED, None, CANCEL",
         "FAILED, None, NONE"
     })
     void jobThatHasDiedFollowsSlurm(String state, String reason, StoredSlurmJobs.Care care) {
