@@ -3,7 +3,6 @@ package org.fulcrum.runtime.slurm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -19,19 +18,10 @@ class JobAccountingTest {
             8|Unknown|Unknown|0|00:00:00
             9|1000|1010|10|00:03.000""";
 
-    private static final class Answers implements SlurmLink {
-        @Override
-        public String run(List<String> words) {
-            return words.getFirst().equals("sacct")
+    private static final SlurmLink SLURM =
+            new CommandAnswers(words -> words.getFirst().equals("sacct")
                     ? SACCT
-                    : "sstat: error: a warning\n7.batch|cpu=00:00:04,energy=0,mem=1M\n7.0|cpu=00:01:00,mem=1M";
-        }
-
-        @Override
-        public List<SlurmJob> jobs(String... options) {
-            throw new UnsupportedOperationException();
-        }
-    }
+                    : "sstat: error: a warning\n7.batch|cpu=00:00:04,energy=0,mem=1M\n7.0|cpu=00:01:00,mem=1M");
 
     @Test
     void sumsTheAllocationsAndRunningStepsButNoOlderJobWithTheSameId() throws IOException {
@@ -41,6 +31,6 @@ class JobAccountingTest {
                         new JobAccounting.Total(3, 90_065, 60.5 + 26 * 3600 + 64),
                         "8",
                         new JobAccounting.Total(1, 10, 3)),
-                new JobAccounting(new SlurmController(new Answers())).totals(Map.of("7", 1001L, "8", 1001L)));
+                new JobAccounting(new SlurmController(SLURM)).totals(Map.of("7", 1001L, "8", 1001L)));
     }
 }

@@ -3,7 +3,6 @@ package org.fulcrum.runtime.slurm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,19 +14,9 @@ class PartitionAccessTest {
     private static final SlurmJob JOB =
             SlurmJob.of(Map.of("UserID", "5", "Account", "lab", "QOS", "normal", "NumNodes", "2"));
 
-    private static final SlurmLink SLURM = new SlurmLink() {
-        @Override
-        public String run(List<String> words) {
-            return words.contains("sacctmgr")
-                    ? "DenyOnLimit,PartitionMaxNodes"
-                    : "ClusterName=site Account=lab UserName= Partition= ParentAccount=science(2)";
-        }
-
-        @Override
-        public List<SlurmJob> jobs(String... options) {
-            return List.of(JOB);
-        }
-    };
+    private static final SlurmLink SLURM = new CommandAnswers(words -> words.contains("sacctmgr")
+            ? "DenyOnLimit,PartitionMaxNodes"
+            : "ClusterName=site Account=lab UserName= Partition= ParentAccount=science(2)");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -94,21 +94,20 @@ public record JobDrainCommand(
             long startNanos,
             Instant since)
             throws IOException {
-        Map<String, JsonObject> answers = new HashMap<>();
+        record Outcome(JobDrainCommand drain, JsonObject answer) {}
+        Map<String, Outcome> outcomes = new HashMap<>();
         for (JobDrainCommand drain : drains) {
-            answers.put(drain.node, drain.await(timeoutSeconds, startNanos));
+            outcomes.put(drain.node, new Outcome(drain, drain.await(timeoutSeconds, startNanos)));
         }
         PauseReport report = PauseReport.ask(
                 verb,
-                new PauseReport.Scope(answers.keySet(), since, Instant.MAX),
+                new PauseReport.Scope(outcomes.keySet(), since, Instant.MAX),
                 drains.stream().anyMatch(drain -> drain.deadlineSeconds > 0));
-        return node -> drains.stream()
-                .filter(drain -> drain.node.equals(node))
-                .findFirst()
-                .orElseThrow()
-                .printEnd(
-                        Objects.requireNonNull(answers.get(node)),
-                        report.only(job -> job.from().equals(node)));
+        return node -> {
+            Outcome outcome = Objects.requireNonNull(outcomes.get(node));
+            return outcome.drain()
+                    .printEnd(outcome.answer(), report.only(job -> job.from().equals(node)));
+        };
     }
 
     /** Returns the last answer of the node. */

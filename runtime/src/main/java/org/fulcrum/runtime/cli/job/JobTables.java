@@ -90,19 +90,15 @@ final class JobTables {
                                                 .toEpochMilli()))
                         + " old");
             }
-            Optional.of(job)
+            Optional<JobRow.Slurm> slurm = Optional.of(job)
                     .filter(JobTables::isOfSlurm)
                     .map(JobTables::row)
-                    .map(JobRow::slurm)
-                    .map(JobRow.Slurm::away)
+                    .map(JobRow::slurm);
+            slurm.map(JobRow.Slurm::away)
                     .filter(away -> away.maxBytes() > 0)
                     .ifPresent(away -> notes.add(id + ": on hosts, it has used " + Math.round(away.cpuSeconds())
                             + " s of CPU time and up to " + ByteSize.of(away.maxBytes())));
-            Optional.of(job)
-                    .filter(JobTables::isOfSlurm)
-                    .map(JobTables::row)
-                    .map(JobRow::slurm)
-                    .map(JobRow.Slurm::total)
+            slurm.map(JobRow.Slurm::total)
                     .filter(total -> total.allocations() > 1)
                     .ifPresent(total -> notes.add("%s: in %d allocations, it has run for %s, and used %s of CPU time"
                             .formatted(

@@ -46,23 +46,22 @@ record NextStartCheck(RequeueFacts context, RequeueCheck check, Duration maxAge)
         ClusterFacts cluster = context.cluster();
         SlurmSettings settings = cluster.settings().get(ClusterFacts.SHARED_AGE);
         long nowMillis = context.clock().epochMillis();
-        // A job keeps its licences in the reservation of a reboot.
-        Optional<String> rival = plan.purpose() != NextStart.Purpose.HOLD && Rivals.arePossible(job)
-                ? Rivals.firstReason(job, cluster.pending().get(maxAge), plan.purpose() != NextStart.Purpose.REBOOT)
-                : Optional.empty();
-        List<SlurmPartition> partitions = cluster.partitions().get(maxAge);
-        Optional<SlurmPartition> partition = partitions.stream()
-                .filter(found -> found.name().equals(job.demands().partition()))
-                .findFirst();
         // A job that a person resumes may wait for any cause.
         boolean mustStart = plan.purpose() != NextStart.Purpose.HOLD;
+        // A job keeps its licences in the reservation of a reboot.
+        Optional<String> rival = mustStart && Rivals.arePossible(job)
+                ? Rivals.firstReason(job, cluster.pending().get(maxAge), plan.purpose() != NextStart.Purpose.REBOOT)
+                : Optional.empty();
+        Optional<SlurmPartition> partition = cluster.partitions().get(maxAge).stream()
+                .filter(found -> found.name().equals(job.demands().partition()))
+                .findFirst();
         return new NextStart(
                 job,
                 plan,
                 new NextStart.Facts(
                         nowMillis / 1000,
                         settings,
-                        partitions,
+                        partition,
                         cluster.nodes().get(maxAge),
                         cluster.reservations().get(maxAge),
                         check.job().position() == 0

@@ -48,6 +48,7 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
     /**
      * The state of the cluster.
      *
+     * @param partition the job's partition
      * @param streamObstacle why the job's user cannot open one of its standard streams by name
      * @param rivalReason the reason for which one of the job's {@link Rivals} waits
      * @param placeholderRefusal why Slurm would refuse the placeholder that keeps the job's turn
@@ -57,7 +58,7 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
     public record Facts(
             long nowSeconds,
             SlurmSettings settings,
-            List<SlurmPartition> partitions,
+            Optional<SlurmPartition> partition,
             List<SlurmNode> nodes,
             SiteReservations reservations,
             Optional<String> streamObstacle,
@@ -129,10 +130,8 @@ public record NextStart(SlurmJob job, Plan plan, Facts facts) {
     }
 
     private Optional<Reason> partition() {
-        return facts.partitions.stream()
-                .filter(partition -> partition.name().equals(job.demands().partition()))
+        return facts.partition
                 .filter(partition -> !partition.startsJobs())
-                .findFirst()
                 .map(partition -> ObstacleKind.CLOSED_PARTITION.blocker("the partition " + partition.name()
                         + " is closed; run `scontrol update PartitionName=" + partition.name() + " State=UP`"));
     }

@@ -57,7 +57,7 @@ class NextStartTest {
                         new NextStart.Facts(
                                 1000,
                                 new SlurmSettings(Map.of("SLURM_VERSION", version, "JobRequeue", requeuesByDefault)),
-                                List.of(new SlurmPartition(partition)),
+                                Optional.of(new SlurmPartition(partition)),
                                 nodes,
                                 new SiteReservations(reservations),
                                 stream,
