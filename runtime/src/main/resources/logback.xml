@@ -3,11 +3,11 @@
 <configuration>
     <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
     <conversionRule conversionWord="plain" class="org.fulcrum.runtime.log.LogText"/>
-    <appender name="line" class="org.fulcrum.runtime.member.service.JournaldAppender">
+    <appender name="line" class="org.fulcrum.runtime.linux.journald.JournaldAppender">
         <message>%plain(%msg%n%ex{6}){}%nopex</message>
     </appender>
     <!-- Unknown senders can cause log events of JGroups. Each is one line of limited length, without a stack trace. -->
-    <appender name="short" class="org.fulcrum.runtime.member.service.JournaldAppender">
+    <appender name="short" class="org.fulcrum.runtime.linux.journald.JournaldAppender">
         <filter class="org.fulcrum.runtime.log.LogFlood"/>
         <message>%plain(%.-400msg %ex{short}){}%nopex</message>
     </appender>

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.archive.NodeArchive;
 import org.fulcrum.runtime.archive.PolledLosses;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.cluster.request.RequestServer;
+import org.fulcrum.runtime.jobmanager.ConfiguredStore;
 import org.fulcrum.runtime.jobmanager.NodeJobs;
 import org.fulcrum.runtime.linux.measure.CgroupNodeProbe;
 import org.fulcrum.runtime.linux.measure.ProcProcessProbe;
@@ -289,7 +290,7 @@ public final class Node implements AutoCloseable {
                             archive,
                             slurm,
                             streamPort,
-                            config.jobStore(),
+                            ConfiguredStore.of(config),
                             reboots),
                     liveConfig);
             JobSteering jobSteering = new JobSteering(inputs, jobs.forBalance(), Node::nowMillis);

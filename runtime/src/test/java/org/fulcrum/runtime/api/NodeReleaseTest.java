@@ -1,18 +1,11 @@
 package org.fulcrum.runtime.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeReleaseTest {
-    @Test
-    void currentReleaseHasTheVersionOfTheBuild() {
-        String version = Release.current().version();
-        assertTrue(version.startsWith(NodeRelease.CURRENT.number() + "."), version);
-    }
 
     @ParameterizedTest
     @CsvSource({"2,3,false", "3,4,true", "5,5,true", "1,9,true", "6,7,true", "7,8,false"})

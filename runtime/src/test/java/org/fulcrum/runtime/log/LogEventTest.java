@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.fulcrum.testing.RepositoryFiles;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Marker;
 
@@ -21,7 +21,7 @@ class LogEventTest {
         }
         assertEquals(
                 names,
-                Files.readAllLines(Path.of("../docs/reference/log-events.md")).stream()
+                Files.readAllLines(RepositoryFiles.get("docs/reference/log-events.md")).stream()
                         .dropWhile(line -> !line.startsWith("| events"))
                         .takeWhile(line -> !line.isEmpty())
                         .flatMap(row -> Pattern.compile("`(.+?)`")

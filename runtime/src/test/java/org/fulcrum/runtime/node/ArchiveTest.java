@@ -24,6 +24,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.api.export.EventExport;
+import org.fulcrum.testing.Await;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.node;
 
-import static org.fulcrum.runtime.node.Await.TIMEOUT_SECONDS;
+import static org.fulcrum.testing.Await.TIMEOUT_SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -28,6 +28,8 @@ import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.api.connection.ConsoleKey;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
+import org.fulcrum.runtime.move.ScriptedEngine;
+import org.fulcrum.testing.Await;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

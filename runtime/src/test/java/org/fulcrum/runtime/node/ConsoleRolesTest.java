@@ -37,6 +37,7 @@ import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.ssh.SshConnection;
 import org.fulcrum.runtime.security.Role;
+import org.fulcrum.testing.Await;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.jobmanager.ScriptedJobMoves;
 import org.fulcrum.runtime.jobmanager.survey.PartSamples;
+import org.fulcrum.testing.Await;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.cluster.ControlPlane;
+import org.fulcrum.testing.Await;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -15,6 +15,8 @@ import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.move.ScriptedEngine;
+import org.fulcrum.testing.Await;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

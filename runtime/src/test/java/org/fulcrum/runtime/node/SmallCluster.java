@@ -22,11 +22,12 @@ import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.input.InvalidLineException;
-import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.jobmanager.ScriptedJobMoves;
 import org.fulcrum.runtime.member.config.LiveConfig;
 import org.fulcrum.runtime.member.config.NodeConfig;
 import org.fulcrum.runtime.member.config.SlurmRules;
+import org.fulcrum.runtime.move.ScriptedEngine;
+import org.fulcrum.runtime.platform.CheckpointRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.OutageTimeouts;
 import org.fulcrum.runtime.remotestart.JobConnections;
@@ -37,6 +38,7 @@ import org.fulcrum.runtime.security.KeySource;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.SecuritySettings;
 import org.fulcrum.runtime.wire.StreamServer;
+import org.fulcrum.testing.Await;
 import picocli.CommandLine;
 
 /** Real cluster members in this JVM, connected over loopback TCP. Their engines move nothing. */
@@ -128,7 +130,7 @@ public final class SmallCluster implements AutoCloseable {
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                JobStore.Rules.DEFAULT,
+                CheckpointRules.DEFAULT,
                 SlurmRules.DEFAULT,
                 NodeConfig.RebootRules.DEFAULT,
                 NodeConfig.FenceRules.DEFAULT);

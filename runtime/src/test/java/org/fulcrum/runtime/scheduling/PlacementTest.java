@@ -30,10 +30,10 @@ import org.fulcrum.runtime.core.balance.SentProcesses;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.input.InvalidLineException;
 import org.fulcrum.runtime.linux.proc.ProcFs;
-import org.fulcrum.runtime.node.AllWelcome;
-import org.fulcrum.runtime.node.Await;
-import org.fulcrum.runtime.node.ScriptedEngine;
+import org.fulcrum.runtime.move.AllWelcome;
+import org.fulcrum.runtime.move.ScriptedEngine;
 import org.fulcrum.runtime.platform.NodeReading;
+import org.fulcrum.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

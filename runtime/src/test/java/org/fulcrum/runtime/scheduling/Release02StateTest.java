@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.fulcrum.runtime.Release02State;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.core.balance.Policy;
+import org.fulcrum.testing.Release02State;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

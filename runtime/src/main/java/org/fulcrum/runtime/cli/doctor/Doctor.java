@@ -20,7 +20,6 @@ import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.member.config.ConfigFile;
-import org.fulcrum.runtime.member.config.ConfigWarnings;
 import org.fulcrum.runtime.member.config.Diagnosis;
 import org.fulcrum.runtime.member.config.Diagnosis.Level;
 import org.fulcrum.runtime.member.config.NodeConfig;

@@ -38,6 +38,7 @@ import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.log.Failures;
+import org.fulcrum.runtime.platform.CheckpointRules;
 import org.fulcrum.runtime.platform.JobUser;
 import org.fulcrum.runtime.security.SealKeys;
 
@@ -63,42 +64,19 @@ public final class JobStore {
 
     private final Path directory;
     private final SealKeys.Source keys;
-    private final Rules rules;
+    private final CheckpointRules rules;
     private final StoreMarker marker;
     private final Duration timeout;
 
     /** A thread that waits for a file server cannot be ended, so the number of these threads is limited. */
     private final Semaphore readers = new Semaphore(MAX_READERS);
 
-    /**
-     * The settings for protected jobs.
-     *
-     * @param lease {@code checkpoint.lease}: a job ends if its lease is not renewed for this time
-     * @param copyLimitBytes {@code checkpoint.copy.limit}: max size of the old file contents in one undo log
-     */
-    public record Rules(Duration lease, long copyLimitBytes) {
-        /** The defaults of both keys. */
-        public static final Rules DEFAULT = new Rules(Duration.ofMinutes(2), 1L << 30);
-
-        /**
-         * Returns a warning if protected jobs can end during the recovery of a file server. An outage may begin a sixth
-         * of the lease after the last renewal.
-         */
-        Optional<String> warningFor(Duration recovery) {
-            Duration needed = recovery.multipliedBy(6).dividedBy(5);
-            return Optional.of(
-                            "the file system of the checkpoint directory can take %d s to recover from a failover, which would end all protected jobs; checkpoint.lease is %d s, but needs more than %d s"
-                                    .formatted(recovery.toSeconds(), lease.toSeconds(), needed.toSeconds()))
-                    .filter(_ -> lease.compareTo(needed) <= 0);
-        }
-    }
-
     /** Prepares the use of a directory. Does not access it. */
-    public JobStore(Path directory, SealKeys.Source keys, Rules rules, Path stateDirectory) {
+    public JobStore(Path directory, SealKeys.Source keys, CheckpointRules rules, Path stateDirectory) {
         this(directory, keys, rules, stateDirectory, TIMEOUT);
     }
 
-    JobStore(Path directory, SealKeys.Source keys, Rules rules, Path stateDirectory, Duration timeout) {
+    JobStore(Path directory, SealKeys.Source keys, CheckpointRules rules, Path stateDirectory, Duration timeout) {
         this.timeout = timeout;
         marker = new StoreMarker(directory, stateDirectory);
         this.directory = directory;
@@ -107,7 +85,7 @@ public final class JobStore {
     }
 
     /** Returns the settings for protected jobs. */
-    public Rules rules() {
+    public CheckpointRules rules() {
         return rules;
     }
 

@@ -34,7 +34,7 @@ import org.fulcrum.runtime.input.file.ConfigKeys;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
 import org.fulcrum.runtime.input.network.PeerList;
-import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.platform.CheckpointRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OutageTimeouts;
@@ -57,7 +57,7 @@ public final class ConfigFile {
 
     private final PropertyLines entries;
 
-    ConfigFile(PropertyLines entries) {
+    private ConfigFile(PropertyLines entries) {
         this.entries = entries;
     }
 
@@ -80,6 +80,11 @@ public final class ConfigFile {
     Map<String, String> values() {
         return entries.all().stream()
                 .collect(Collectors.toMap(PropertyLines.Entry::key, PropertyLines.Entry::value, (_, last) -> last));
+    }
+
+    /** Checks the entries of a file that is already read. */
+    public static NodeConfig of(PropertyLines entries) throws InvalidFileException {
+        return new ConfigFile(entries).config();
     }
 
     NodeConfig config() throws InvalidFileException {
@@ -126,7 +131,7 @@ public final class ConfigFile {
                         .equals("site"),
                 checkpointDirectory(),
                 entries.path("checkpoint.key"),
-                new JobStore.Rules(seconds("checkpoint.lease", JobStore.Rules.DEFAULT.lease()), copyLimit()),
+                new CheckpointRules(seconds("checkpoint.lease", CheckpointRules.DEFAULT.lease()), copyLimit()),
                 slurmRules(),
                 new NodeConfig.RebootRules(
                         command("reboot.command"),
@@ -165,7 +170,7 @@ public final class ConfigFile {
     }
 
     private long copyLimit() throws InvalidFileException {
-        String text = value("checkpoint.copy.limit", JobStore.Rules.DEFAULT.copyLimitBytes() + "B");
+        String text = value("checkpoint.copy.limit", CheckpointRules.DEFAULT.copyLimitBytes() + "B");
         Matcher size = Pattern.compile("([0-9]{1,12}) ?([A-Za-z]+)").matcher(text);
         OptionalDouble unit = size.matches() ? Sizes.bytesPer(size.group(2)) : OptionalDouble.empty();
         if (unit.isEmpty()) {

@@ -72,9 +72,9 @@ public final class LiveConfig {
         return new LiveConfig(file, text.values(), text.config());
     }
 
-    /** Writes the warnings about the file to the log, and returns them. May wait for LDAP. */
-    public List<String> logWarnings() {
-        return ConfigWarnings.log(file);
+    /** Returns the absolute path of the configuration file. */
+    public Path file() {
+        return file;
     }
 
     /** Returns the last valid configuration. */

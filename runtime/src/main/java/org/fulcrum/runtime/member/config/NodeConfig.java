@@ -14,7 +14,7 @@ import org.fulcrum.runtime.cluster.group.GroupSettings;
 import org.fulcrum.runtime.cluster.group.RelaySettings;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.core.balance.Policy;
-import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.platform.CheckpointRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OutageTimeouts;
@@ -97,7 +97,7 @@ public record NodeConfig(
         boolean slurmJobsMaySpread,
         Optional<Path> checkpointDirectory,
         Optional<Path> checkpointKey,
-        JobStore.Rules checkpointRules,
+        CheckpointRules checkpointRules,
         SlurmRules slurm,
         RebootRules reboot,
         FenceRules fence) {
@@ -163,9 +163,9 @@ public record NodeConfig(
         return security.credentials(Identity.node(cluster, name), bindAddress);
     }
 
-    /** Returns the checkpoint directory, if there is one. Accesses no file but the key. */
-    public Optional<JobStore> jobStore() {
-        SealKeys.Source keys = checkpointKey
+    /** Returns the source of the keys that seal stored jobs. Accesses no file. */
+    public SealKeys.Source sealKeys() {
+        return checkpointKey
                 .or(() -> security.availableKeys()
                         .flatMap(source ->
                                 source instanceof KeySource.KeyFile(Path file) ? Optional.of(file) : Optional.empty()))
@@ -174,7 +174,6 @@ public record NodeConfig(
                     throw new IOException(
                             "without a cluster key, stored jobs need checkpoint.key: a file of `fulcrum key new --key FILE`, the same on all nodes");
                 });
-        return checkpointDirectory.map(directory -> new JobStore(directory, keys, checkpointRules, stateDirectory));
     }
 
     /** Returns the settings that the control plane needs. */

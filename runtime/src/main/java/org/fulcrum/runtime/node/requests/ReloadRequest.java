@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cli.doctor.ConfigWarnings;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.member.access.NodeAccess;
 import org.fulcrum.runtime.member.access.Operation;
@@ -19,7 +20,7 @@ record ReloadRequest(LiveConfig config, NodeAccess access) {
             LiveConfig.Changes changes = reload();
             access.auditSuccess(caller, Operation.on(Action.RELOAD, self, String.join(" ", changes.applied())));
             JsonObject answer = LocalReplies.ok("changes", new Gson().toJsonTree(changes));
-            config.logWarnings().forEach(line -> LocalReplies.addWarning(answer, line));
+            ConfigWarnings.log(config.file()).forEach(line -> LocalReplies.addWarning(answer, line));
             return answer;
         } catch (OperatorException refused) {
             throw access.auditFailure(caller, Operation.on(Action.RELOAD, self, ""), refused);

@@ -29,6 +29,7 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.platform.NodeReading;
+import org.fulcrum.testing.RepositoryFiles;
 import org.fulcrum.testing.TestRun;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * large windows are also tested.
  */
 class GossipCodecTest {
-    private static final Path DOCUMENT = Path.of("../docs/engineers/protocols.md");
+    private static final Path DOCUMENT = RepositoryFiles.get("docs/engineers/protocols.md");
     private static final Pattern FIELD = Pattern.compile("\\| (\\d+) \\| (\\d+) \\| `(\\w+)` \\|.*");
     private static final int FIRST_ENTRY = FrameHeader.BYTES + 1;
     private static final int DAMAGED_WINDOWS = 20_000;

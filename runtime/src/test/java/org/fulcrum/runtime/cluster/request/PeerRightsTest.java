@@ -12,7 +12,7 @@ import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.codec.Samples;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.node.ScriptedEngine;
+import org.fulcrum.runtime.move.ScriptedEngine;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;

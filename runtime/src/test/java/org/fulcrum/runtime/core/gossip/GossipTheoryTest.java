@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.core.gossip.MemberTable.Event;
+import org.fulcrum.testing.RepositoryFiles;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * is outdated, the failure shows the correct one.
  */
 class GossipTheoryTest {
-    private static final Path DOCUMENT = Path.of("../testing/bench/results/gossip.md");
+    private static final Path DOCUMENT = RepositoryFiles.get("testing/bench/results/gossip.md");
     private static final List<Integer> SIZES =
             TestRun.quickOrFull(List.of(64, 256, 1024), List.of(64, 256, 1024, 4096, 10_000));
     private static final int[] MAX_AGES = {1, 2, 4, 6, 8, 10, 12};

@@ -44,6 +44,7 @@ import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.files.FileHashes;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.platform.CheckpointRules;
 import org.fulcrum.runtime.platform.JobUser;
 import org.fulcrum.runtime.security.ClusterKey;
 
@@ -69,7 +70,7 @@ final class HibernatedProgram implements AutoCloseable {
         programs = Agent.Programs.unpack(bin);
         hashes = new FileHashes(directory);
         agent = new UserAgent(Agent.start(programs), new JobUser(UID, UID, List.of()), 0);
-        stored = new JobStore(directory, () -> ClusterKey.create().sealKeys(), JobStore.Rules.DEFAULT, directory)
+        stored = new JobStore(directory, () -> ClusterKey.create().sealKeys(), CheckpointRules.DEFAULT, directory)
                 .open(agent, NAME);
         long startedMillis = System.currentTimeMillis();
         Process process = new ProcessBuilder(

@@ -12,7 +12,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.OptionalInt;
 import org.fulcrum.postal.codec.FrameReader;
-import org.fulcrum.runtime.Release02State;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.Job;
@@ -21,11 +20,10 @@ import org.fulcrum.runtime.job.holding.FileLock;
 import org.fulcrum.runtime.job.records.MoveRecord;
 import org.fulcrum.runtime.job.records.MoveRecords;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
-import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.platform.JobUser;
-import org.fulcrum.runtime.wire.RecordCodec;
 import org.fulcrum.runtime.wire.Wire;
+import org.fulcrum.testing.Release02State;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,29 +126,5 @@ class MoveRecordsTest {
         Files.setLastModifiedTime(state.resolve("job-moves/m.move"), FileTime.fromMillis(0));
 
         assertEquals(List.of(), records.latestOutcomes());
-    }
-
-    /** A job as runtimes without Slurm have stored it. */
-    public record EarlierJob(
-            String id,
-            String name,
-            String command,
-            int uid,
-            String user,
-            long startedMillis,
-            long epoch,
-            int firstPid,
-            long firstStartTicks,
-            int keeperPid) {}
-
-    @Test
-    void jobWithoutAnIdInSlurmOpens() throws IOException {
-        EarlierJob earlier = new EarlierJob("j-a", "sim", "sh x", 5, "ann", 6, 1, 7, 8, 9);
-        Job expected = new Job("j-a", "sim", "sh x", 5, "ann", 6, 1, 7, 8, 9, "");
-
-        assertEquals(
-                expected,
-                RecordCodec.decode(Job.class, new FrameReader(RecordCodec.encode(EarlierJob.class, earlier))));
-        assertEquals(expected, JobJson.GSON.fromJson(JobJson.GSON.toJson(earlier), Job.class));
     }
 }

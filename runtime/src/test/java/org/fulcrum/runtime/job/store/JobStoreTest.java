@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import org.fulcrum.runtime.platform.CheckpointRules;
 import org.fulcrum.runtime.security.SealKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,7 @@ class JobStoreTest {
 
     /** Each call stands for a new runtime. */
     private JobStore store() {
-        return new JobStore(directory, () -> LabelsTest.KEYS, JobStore.Rules.DEFAULT, state);
+        return new JobStore(directory, () -> LabelsTest.KEYS, CheckpointRules.DEFAULT, state);
     }
 
     @Test
@@ -84,7 +85,7 @@ class JobStoreTest {
             delay.run();
             return LabelsTest.KEYS;
         };
-        return new JobStore(directory, keys, JobStore.Rules.DEFAULT, state, timeout);
+        return new JobStore(directory, keys, CheckpointRules.DEFAULT, state, timeout);
     }
 
     @Test
@@ -108,7 +109,7 @@ class JobStoreTest {
     void leaseMustOutlastTheRecoveryOfTheFileSystem(int lease, int recovery, boolean warns) {
         assertEquals(
                 warns,
-                new JobStore.Rules(Duration.ofSeconds(lease), 0)
+                new CheckpointRules(Duration.ofSeconds(lease), 0)
                         .warningFor(Duration.ofSeconds(recovery))
                         .isPresent());
     }

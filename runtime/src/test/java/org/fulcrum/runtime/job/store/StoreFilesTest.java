@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.agent.Agent;
 import org.fulcrum.runtime.linux.agent.UserAgent;
 import org.fulcrum.runtime.linux.sys.KernelException;
+import org.fulcrum.runtime.platform.CheckpointRules;
 import org.fulcrum.runtime.platform.JobUser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class StoreFilesTest {
 
     StoreFilesTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        store = new JobStore(directory, () -> LabelsTest.KEYS, JobStore.Rules.DEFAULT, directory);
+        store = new JobStore(directory, () -> LabelsTest.KEYS, CheckpointRules.DEFAULT, directory);
     }
 
     private static UserAgent agentOf(int uid) throws IOException {

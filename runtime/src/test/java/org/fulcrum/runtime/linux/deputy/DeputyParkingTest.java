@@ -19,8 +19,8 @@ import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.proc.Signals;
 import org.fulcrum.runtime.linux.sys.KernelException;
 import org.fulcrum.runtime.linux.sys.SignalInfo;
-import org.fulcrum.runtime.node.Await;
 import org.fulcrum.runtime.platform.ProcessImage;
+import org.fulcrum.testing.Await;
 import org.junit.jupiter.api.Test;
 
 /** Turns real processes into deputies, and back into programs. */

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.fulcrum.runtime.node.Await;
+import org.fulcrum.testing.Await;
 import org.junit.jupiter.api.Test;
 
 /** Tests the source of exit statuses for kernels before 6.15. */

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.fulcrum.runtime.node.Await;
+import org.fulcrum.testing.Await;
 import org.junit.jupiter.api.Test;
 
 /** Reads how long a thread has been waiting from the scheduler of this machine. */

@@ -24,7 +24,7 @@ import org.fulcrum.runtime.core.balance.Policy;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
 import org.fulcrum.runtime.input.network.PeerList;
-import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.platform.CheckpointRules;
 import org.fulcrum.runtime.platform.DefaultPaths;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.platform.OutageTimeouts;
@@ -136,7 +136,7 @@ class ConfigFileTest {
                         false,
                         Optional.of(Path.of("/shared/c")),
                         Optional.of(Path.of("/etc/c")),
-                        new JobStore.Rules(Duration.ofMinutes(1), 2L << 30),
+                        new CheckpointRules(Duration.ofMinutes(1), 2L << 30),
                         new SlurmRules(true, true, Duration.ofDays(7), Set.of("long", "mpi")),
                         new NodeConfig.RebootRules("systemctl reboot", "nhc -t 9", Duration.ofMinutes(5)),
                         new NodeConfig.FenceRules("power off $1", false, Duration.ofSeconds(20))),
@@ -173,7 +173,7 @@ class ConfigFileTest {
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                JobStore.Rules.DEFAULT,
+                CheckpointRules.DEFAULT,
                 SlurmRules.DEFAULT,
                 NodeConfig.RebootRules.DEFAULT,
                 NodeConfig.FenceRules.DEFAULT);
@@ -326,27 +326,6 @@ class ConfigFileTest {
     }
 
     @Test
-    void suspectEntriesGetAWarning() throws Exception {
-        Path file = file(
-                "speed=1",
-                "people.admin=root %sudo 0 @root @hpc-nobody *",
-                "speed=2",
-                "bind.address=127.0.0.1",
-                "seeds=10.1.2.3");
-
-        assertEquals(
-                List.of(
-                        ":4: bind.address: other machines cannot send programs to a loopback address",
-                        ":2: people.admin: this machine has no user '%sudo'",
-                        ":2: people.admin: this machine has no user '0'",
-                        ":2: people.admin: this machine has no group 'hpc-nobody'",
-                        ":3: speed: this line replaces line 1"),
-                ConfigWarnings.of(file).stream()
-                        .map(warning -> warning.text().replace(file.toString(), ""))
-                        .toList());
-    }
-
-    @Test
     void onlyANodeWithOtherSeedsIsReportedAsAlone() throws Exception {
         assertEquals(Optional.empty(), SeedCheck.warning(ConfigFile.read(file("seeds=127.0.0.1")), List.of()));
         assertTrue(SeedCheck.warning(ConfigFile.read(file("seeds=127.0.0.1[7999]")), List.of())
@@ -404,38 +383,6 @@ class ConfigFileTest {
             })
     void noneMeansTheEmptyDefault(String key) throws Exception {
         assertEquals(ConfigFile.read(file("node.name=n1")), ConfigFile.read(file("node.name=n1", key + "=none")));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "\"test $1 = n2\"",
-                "'test \"$1\" = n2'",
-                "\"test\" \"$1\" = \"n2\"",
-                "A=1 test $1 = n2",
-                "if true; then :; fi"
-            })
-    void commandRunsWithOrWithoutQuotes(String line) throws Exception {
-        Path file = file("fence.command=" + line);
-
-        assertEquals(
-                Optional.empty(),
-                ConfiguredCommand.run(ConfigFile.read(file).fence().command(), Duration.ofMinutes(1), "n2"));
-        assertEquals(List.of(), ConfigWarnings.lines(file));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "reboot.command=sytsemctl reboot",
-                "reboot.check=/etc/passwd",
-                "fence.command=echo \"$1",
-                "checkpoint.directory=/no/such/place"
-            })
-    void valueThatWouldFailLaterGetsAWarning(String line) throws Exception {
-        String warnings = ConfigWarnings.lines(file(line)).toString();
-
-        assertTrue(warnings.contains(":1: " + line.substring(0, line.indexOf('='))), warnings);
     }
 
     @ParameterizedTest

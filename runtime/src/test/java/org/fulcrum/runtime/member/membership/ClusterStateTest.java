@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MovePhase;
+import org.fulcrum.runtime.api.Policies;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
-import org.fulcrum.runtime.node.Policies;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.junit.jupiter.api.Test;
 

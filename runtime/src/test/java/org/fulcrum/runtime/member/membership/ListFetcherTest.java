@@ -9,10 +9,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.Policies;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
-import org.fulcrum.runtime.node.Policies;
 import org.junit.jupiter.api.Test;
 
 /** Which members are asked for their lists, how many at the same time, and which members are skipped. */

@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.node.Await;
-import org.fulcrum.runtime.node.ScriptedEngine;
+import org.fulcrum.runtime.move.ScriptedEngine;
 import org.fulcrum.runtime.node.SmallCluster;
 import org.fulcrum.runtime.sim.Recording;
 import org.fulcrum.runtime.sim.Replay;
+import org.fulcrum.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

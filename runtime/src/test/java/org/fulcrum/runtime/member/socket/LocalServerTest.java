@@ -24,7 +24,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.linux.net.PeerCredentials;
-import org.fulcrum.runtime.node.Await;
+import org.fulcrum.testing.Await;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.fulcrum.postal.codec.FrameWriter;
-import org.fulcrum.runtime.Release02State;
 import org.fulcrum.runtime.abi.Registers;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -22,6 +21,7 @@ import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.ThreadScheduling;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.Wire;
+import org.fulcrum.testing.Release02State;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

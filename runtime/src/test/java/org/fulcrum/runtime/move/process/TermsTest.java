@@ -16,7 +16,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.mailbox.Mailboxes;
-import org.fulcrum.runtime.node.Await;
+import org.fulcrum.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

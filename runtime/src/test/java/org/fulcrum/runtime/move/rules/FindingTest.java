@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Collectors;
+import org.fulcrum.testing.RepositoryFiles;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * correct table to {@value #CORRECT_TABLE}.
  */
 class FindingTest {
-    private static final Path DOCUMENT = Path.of("../docs/reference/reasons.md");
+    private static final Path DOCUMENT = RepositoryFiles.get("docs/reference/reasons.md");
     private static final String CORRECT_TABLE = "target/findings.md";
     private static final String BEGIN = "<!-- from Finding: begin -->\n";
     private static final String END = "<!-- end -->\n";

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.slurm.Placeholder;
 import org.fulcrum.runtime.slurm.requeue.ticket.TotalTime;
+import org.fulcrum.testing.RepositoryFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs Slurm's job_submit.lua below a mock of the controller, and compares its checks with those of a node. */
 class JobSubmitPluginTest {
     private static final String CONTROLLER = "src/test/resources/org/fulcrum/runtime/node/requests/controller.lua";
-    private static final String PLUGIN = "../packaging/slurm/job_submit.lua";
+    private static final String PLUGIN =
+            RepositoryFiles.get("packaging/slurm/job_submit.lua").toString();
 
     /** Slurm's default limit for a script. */
     private static final int SCRIPT_BYTES = 4 << 20;

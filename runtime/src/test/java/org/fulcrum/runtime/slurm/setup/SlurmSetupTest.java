@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.member.config.Diagnosis;
 import org.fulcrum.runtime.slurm.EpilogScript;
+import org.fulcrum.testing.RepositoryFiles;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +54,7 @@ class SlurmSetupTest {
         program = Files.createDirectory(root.resolve("bin")).resolve("fulcrum-slurm");
         Files.writeString(
                 root.resolve("plugin.lua"),
-                Files.readString(Path.of("../packaging/slurm/job_submit.lua"))
+                Files.readString(RepositoryFiles.get("packaging/slurm/job_submit.lua"))
                         .replace("/usr/bin/fulcrum-slurm", program.toString()));
     }
 

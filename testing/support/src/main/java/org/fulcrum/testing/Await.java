@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node;
+package org.fulcrum.testing;
 
 import static org.awaitility.Awaitility.await;
 

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.member.config;
+package org.fulcrum.runtime.cli.doctor;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,9 +13,13 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.input.file.InvalidFileException;
 import org.fulcrum.runtime.input.file.PropertyLines;
 import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.jobmanager.ConfiguredStore;
 import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.member.config.ConfigFile;
+import org.fulcrum.runtime.member.config.ConfiguredCommand;
 import org.fulcrum.runtime.member.config.Diagnosis.Level;
+import org.fulcrum.runtime.member.config.NodeConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,12 +47,12 @@ public final class ConfigWarnings {
     public static List<Diagnosis> of(Path file) {
         try {
             ConfigWarnings check = new ConfigWarnings(PropertyLines.readConfiguration(file));
-            NodeConfig config = new ConfigFile(check.entries).config();
+            NodeConfig config = ConfigFile.of(check.entries);
             check.checkAddress(config);
             check.checkCommand("reboot.command", config.reboot().command());
             check.checkCommand("reboot.check", config.reboot().check());
             check.checkCommand("fence.command", config.fence().command());
-            config.jobStore()
+            ConfiguredStore.of(config)
                     .flatMap(JobStore::problem)
                     .ifPresent(problem -> check.warn(
                             "checkpoint.directory", problem, "until then, no job can be stored or protected"));

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node;
+package org.fulcrum.runtime.move;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,6 @@ import org.fulcrum.runtime.guest.GuestRestraint;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
-import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Reservation;
@@ -53,7 +52,7 @@ public final class ScriptedEngine implements Engine {
     /** Each ordered move ends when this future is complete. */
     public final CompletableFuture<Void> movesMayEnd = new CompletableFuture<>();
 
-    volatile boolean closed;
+    public volatile boolean closed;
     /** Reason why this node accepts no guests; empty if it accepts them. */
     public volatile Optional<String> guestRefusal = Optional.empty();
 
@@ -72,7 +71,7 @@ public final class ScriptedEngine implements Engine {
         return process(home, pid, uid, node, home.equals(node) ? Residency.AT_HOME : Residency.AWAY, lastMove);
     }
 
-    static ProcessStatus process(
+    public static ProcessStatus process(
             String home, int pid, int uid, String node, Residency residency, Optional<MoveCost> lastMove) {
         int moves = lastMove.isPresent() ? 1 : 0;
         return new ProcessStatus(

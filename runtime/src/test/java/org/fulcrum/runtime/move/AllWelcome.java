@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.node;
+package org.fulcrum.runtime.move;
 
 import java.util.Collections;
 import java.util.List;

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime;
+package org.fulcrum.testing;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ public final class Release02State {
 
     /** Copies the state directory of a node, or {@code journal}, into a directory. Returns the copy. */
     public static Path copy(String name, Path directory) throws IOException {
-        Path source = Path.of("src/test/resources/release-0.2", name);
+        Path source = RepositoryFiles.get("testing/support/release-0.2").resolve(name);
         Path copy = directory.resolve(name);
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.toList()) {

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.member.service;
+package org.fulcrum.runtime.linux.journald;
 
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;

@@ -1,8 +1,7 @@
-package org.fulcrum.runtime.node;
+package org.fulcrum.runtime.api;
 
 import java.time.Instant;
 import java.util.Map;
-import org.fulcrum.runtime.api.PolicySnapshot;
 
 /** The default policy, for tests that do not depend on the policy. */
 public final class Policies {
