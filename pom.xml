@@ -20,6 +20,14 @@
         <module>testing/runner</module>
         <module>postal</module>
         <module>native-btl</module>
+        <module>runtime/api</module>
+        <module>runtime/policy</module>
+        <module>runtime/linux</module>
+        <module>runtime/process-migration</module>
+        <module>runtime/cluster</module>
+        <module>runtime/job-migration</module>
+        <module>runtime/job-control</module>
+        <module>runtime/daemon</module>
         <module>runtime</module>
         <module>views</module>
         <module>app</module>
@@ -28,10 +36,8 @@
     </modules>
 
     <properties>
-        <!-- Highest compiler level of javac's JVM. For small modules, level 4 costs more time than it saves. -->
         <!-- javac runs in Maven's JVM if this is a JDK 25 or later; see the profile "older-maven-jvm". -->
         <javac.fork>false</javac.fork>
-        <javac.tiers>1</javac.tiers>
         <!-- Runs steps of the build that need JDK 25. A name without a path means the toolchain's program. -->
         <build.java>${java.home}/bin/java</build.java>
         <!-- A JVM to start Fulcrum with. LaunchTest checks what an old one says. -->
@@ -110,6 +116,81 @@
             <dependency>
                 <groupId>org.fulcrum</groupId>
                 <artifactId>native-btl</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-api</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-api</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-policy</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-linux</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-linux</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-process-migration</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-process-migration</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-cluster</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-cluster</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-job-migration</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-job-control</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-job-control</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.fulcrum</groupId>
+                <artifactId>runtime-daemon</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
@@ -303,6 +384,19 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-jar-plugin</artifactId>
                     <version>3.5.1</version>
+                    <executions>
+                        <execution>
+                            <!-- Tests use the fixtures of lower modules. -->
+                            <id>fixtures</id>
+                            <goals>
+                                <goal>test-jar</goal>
+                            </goals>
+                            <configuration>
+                                <!-- A build without tests (./fulcrum build) also needs this file, which is then empty. -->
+                                <skip>false</skip>
+                            </configuration>
+                        </execution>
+                    </executions>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -514,7 +608,7 @@
                             <artifactId>maven-compiler-plugin</artifactId>
                             <configuration>
                                 <compilerArgs combine.children="append">
-                                    <arg>-J-XX:TieredStopAtLevel=${javac.tiers}</arg>
+                                    <arg>-J-XX:TieredStopAtLevel=1</arg>
                                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -22,8 +22,18 @@
             <artifactId>views</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>info.picocli</groupId>
+            <artifactId>picocli</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.fulcrum</groupId>
             <artifactId>runtime</artifactId>
+            <!-- The console compiles against the API only, and finds its connector as a service. -->
+            <scope>runtime</scope>
         </dependency>
         <dependency>
             <groupId>org.fulcrum</groupId>

@@ -7,7 +7,7 @@ usage() {
 usage: ./fulcrum VERB [ARGUMENTS]
 Live migration, checkpoint/restart and load balancing for Linux and MPI jobs.
 
-$(<"$repository/runtime/src/main/resources/org/fulcrum/runtime/cli/verbs.txt")
+$(<"$repository/runtime/daemon/src/main/resources/org/fulcrum/runtime/cli/verbs.txt")
 
   demo      start three nodes on this machine, with jobs and the console
   test      run the quick tests; test --all runs all of them

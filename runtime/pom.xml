@@ -10,152 +10,24 @@
 
     <artifactId>runtime</artifactId>
     <name>Fulcrum runtime</name>
-    <description>What runs on every node and does the work.</description>
-
-    <properties>
-        <javac.tiers>4</javac.tiers>
-        <test.jvms>2</test.jvms>
-        <!-- The simulation of job controllers schedules virtual threads itself, and abandons those of killed daemons. -->
-        <surefire.module.options>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</surefire.module.options>
-    </properties>
+    <description>Packs the modules below this directory into the one jar that every node runs.</description>
 
     <dependencies>
         <dependency>
             <groupId>org.fulcrum</groupId>
-            <artifactId>postal</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.fulcrum</groupId>
-            <artifactId>native-btl</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.bouncycastle</groupId>
-            <artifactId>bcpkix-jdk18on</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.jgroups</groupId>
-            <artifactId>jgroups</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>com.esotericsoftware</groupId>
-            <artifactId>kryo</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>net.java.dev.jna</groupId>
-            <artifactId>jna</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>com.github.oshi</groupId>
-            <artifactId>oshi-core</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>info.picocli</groupId>
-            <artifactId>picocli</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-registry-prometheus</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.prometheus</groupId>
-            <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.google.code.gson</groupId>
-            <artifactId>gson</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-api</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>ch.qos.logback</groupId>
-            <artifactId>logback-classic</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>net.jqwik</groupId>
-            <artifactId>jqwik</artifactId>
-            <scope>test</scope>
+            <artifactId>runtime-daemon</artifactId>
         </dependency>
         <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit-junit5</artifactId>
             <scope>test</scope>
         </dependency>
-        <dependency>
-            <groupId>org.awaitility</groupId>
-            <artifactId>awaitility</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.fulcrum</groupId>
-            <artifactId>testing</artifactId>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
 
     <build>
+        <!-- Not target/classes: in an older checkout, that directory has classes which must not get into the jar. -->
+        <outputDirectory>${project.build.directory}/release</outputDirectory>
         <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>model-of-slurm-for-the-lab</id>
-                        <goals>
-                            <goal>test-jar</goal>
-                        </goals>
-                        <configuration>
-                            <!-- A build without tests (./fulcrum build) also needs this file, which is then empty. -->
-                            <skip>false</skip>
-                            <includes>
-                                <include>org/fulcrum/runtime/slurm/model/**</include>
-                            </includes>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>default-compile</id>
-                        <configuration>
-                            <excludes>
-                                <exclude>org/fulcrum/runtime/node/Launch.java</exclude>
-                            </excludes>
-                            <compilerArgs combine.children="append">
-                                <!-- Without this option, javac also compiles Launch here if a doc comment names it. -->
-                                <arg>-implicit:none</arg>
-                            </compilerArgs>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <!-- Only the main class is compiled for Java 8. So an old JVM can run it, and it prints which
-                             Java version is required. -->
-                        <id>launch</id>
-                        <phase>compile</phase>
-                        <goals>
-                            <goal>compile</goal>
-                        </goals>
-                        <configuration>
-                            <includes>
-                                <include>org/fulcrum/runtime/node/Launch.java</include>
-                            </includes>
-                            <release>8</release>
-                            <annotationProcessorPaths combine.self="override" />
-                            <compilerArgs combine.self="override">
-                                <!-- Without `-options`, javac warns that it will no longer support release 8. -->
-                                <arg>-Xlint:all,-options,-processing,-classfile</arg>
-                                <arg>-Werror</arg>
-                                <arg>-implicit:none</arg>
-                            </compilerArgs>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-shade-plugin</artifactId>
@@ -167,8 +39,7 @@
                             <goal>shade</goal>
                         </goals>
                         <configuration>
-                            <!-- This jar contains all dependencies. The module also has a jar without them. Maven uses
-                                 that jar to compile the other modules. -->
+                            <!-- This jar contains all modules and libraries. Maven compiles against the separate jars. -->
                             <outputFile>${project.build.directory}/fulcrum-runtime.jar</outputFile>
                             <createDependencyReducedPom>false</createDependencyReducedPom>
                             <transformers>

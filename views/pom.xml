@@ -19,7 +19,7 @@
     <dependencies>
         <dependency>
             <groupId>org.fulcrum</groupId>
-            <artifactId>runtime</artifactId>
+            <artifactId>runtime-api</artifactId>
         </dependency>
         <dependency>
             <groupId>org.openjfx</groupId>
@@ -57,36 +57,9 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>com.tngtech.archunit</groupId>
-            <artifactId>archunit-junit5</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>org.fulcrum</groupId>
             <artifactId>testing</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <!-- The tests of the module app use the display and the sample snapshots of the window tests here. -->
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>tests-for-the-console</id>
-                        <goals>
-                            <goal>test-jar</goal>
-                        </goals>
-                        <configuration>
-                            <!-- A build without tests (./fulcrum build) also needs this file, which is then empty. -->
-                            <skip>false</skip>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
 </project>

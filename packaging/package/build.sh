@@ -10,7 +10,7 @@ readonly here repository=${here%/*/*} jdk=$1 output=$2
 readonly about='Fulcrum moves running, unmodified Linux processes between machines.'
 readonly zstd_level=6
 
-version=$(sed -n 's/^version=//p' "$repository/runtime/target/classes/org/fulcrum/runtime/api/release.properties")
+version=$(sed -n 's/^version=//p' "$repository/runtime/target/release/org/fulcrum/runtime/api/release.properties")
 # The startup caches record this directory, so it is outside of the checkout.
 work=$(mktemp -d /var/tmp/fulcrum-package.XXXXXX)
 readonly version work

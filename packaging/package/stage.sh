@@ -50,7 +50,7 @@ stage_node() {
     install -m 755 /dev/stdin "$usr/share/fulcrum/slurm/stand-in"
   mkdir -p "$usr/share/doc/$package"
   (cd "$repository" && tar -c docs SECURITY.md {postal,native-btl/openmpi}/README.md testing/bench/results/*.md \
-    runtime/src/main/resources/org/fulcrum/runtime/abi/syscalls.table) |
+    runtime/linux/src/main/resources/org/fulcrum/runtime/abi/syscalls.table) |
     tar -xC "$usr/share/doc/$package" --no-same-owner --no-same-permissions # the manual, and the pages to which it links
   add_manuals fulcrum
 }

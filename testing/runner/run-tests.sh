@@ -107,7 +107,7 @@ hide_unlisted_programs() { # ARGUMENTS…
 build_tests() {
   local -a runner=()
   [[ ! " ${maven_options[*]}" =~ \ (-pl|--projects) ]] || runner=(-pl testing/runner)
-  rm -f "$repository"/{*,testing/*}/target/test-jvm.txt
+  rm -f "$repository"/{*,runtime/*,testing/*}/target/test-jvm.txt
   run_maven verify -Ptest-runner -Dspotless.check.skip=true "${maven_options[@]}" "${runner[@]}"
 }
 

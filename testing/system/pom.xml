@@ -49,10 +49,8 @@
         </dependency>
         <dependency>
             <groupId>org.fulcrum</groupId>
-            <artifactId>runtime</artifactId>
-            <version>${project.version}</version>
+            <artifactId>runtime-job-control</artifactId>
             <type>test-jar</type>
-            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.testfx</groupId>

@@ -2,8 +2,6 @@ package org.fulcrum.app;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -11,16 +9,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import javafx.application.Platform;
 import org.fulcrum.app.gallery.Gallery;
 
-/** Checks which packages the console depends on, and which class ends the program. */
+/** Checks that the console uses no sample data, and which class ends the program. */
 @AnalyzeClasses(
         packages = {"org.fulcrum.app", "org.fulcrum.views"},
         importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
-    private static final DescribedPredicate<JavaClass> RUNTIME_INTERNALS = DescribedPredicate.describe(
-            "belong to the runtime but not to its API",
-            c -> (c.getPackageName() + ".").startsWith("org.fulcrum.runtime.")
-                    && !c.getPackageName().startsWith("org.fulcrum.runtime.api")
-                    && !c.getPackageName().startsWith("org.fulcrum.runtime.input"));
 
     @ArchTest
     static final ArchRule ONLY_SHUTDOWN_ENDS_THE_PROGRAM = noClasses()
@@ -35,12 +28,6 @@ class ArchitectureTest {
             .orShould()
             .callMethod(Runtime.class, "halt", int.class)
             .because("JavaFX crashes the JVM if the toolkit ends while a popup is open; Shutdown hides popups first");
-
-    @ArchTest
-    static final ArchRule THE_CONSOLE_USES_ONLY_THE_RUNTIME_API = noClasses()
-            .should()
-            .dependOnClassesThat(RUNTIME_INTERNALS)
-            .because("the console joins a cluster with api.connection.Connector and needs only the API of the runtime");
 
     @ArchTest
     static final ArchRule ONLY_THE_GALLERY_USES_ITS_CLASSES = noClasses()

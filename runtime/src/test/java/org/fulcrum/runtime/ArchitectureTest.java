@@ -11,7 +11,6 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.File;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Executors;
@@ -24,7 +23,7 @@ import org.fulcrum.runtime.work.SystemWork;
 import org.slf4j.Logger;
 import org.slf4j.Marker;
 
-/** Checks the dependencies between the packages of the runtime. */
+/** Checks those rules for dependencies that the borders of the modules do not enforce. */
 @AnalyzeClasses(
         packages = {"org.fulcrum.runtime", "org.fulcrum.postal"},
         importOptions = DoNotIncludeTests.class)
@@ -39,13 +38,13 @@ class ArchitectureTest {
             .toArray(String[]::new);
 
     @ArchTest
-    static final ArchRule NO_OTHER_PACKAGE_USES_THE_DAEMON = noClasses()
+    static final ArchRule RULES_AND_MESSAGES_DO_NOT_USE_THE_DAEMON = noClasses()
             .that()
-            .resideOutsideOfPackages(DAEMON)
+            .resideInAnyPackage(RUNTIME + "cluster..", RUNTIME + "scheduling..", RUNTIME + "lifecycle..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(DAEMON)
-            .because("the engines, the control plane and the rules must run without a node");
+            .because("the control plane and the rules must run without a node");
 
     @ArchTest
     static final ArchRule PACKAGE_TREES_HAVE_NO_CYCLES =
@@ -124,22 +123,13 @@ class ArchitectureTest {
             .because("abi contains only numbers and layouts, so tests can use it without a kernel");
 
     @ArchTest
-    static final ArchRule API_USES_NO_OTHER_PACKAGE = classes()
-            .that()
-            .resideInAPackage(RUNTIME + "api..")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.jspecify..", RUNTIME + "api..")
-            .because("views compile against api, so api must not need other packages of the runtime");
-
-    @ArchTest
     static final ArchRule PLATFORM_DOES_NOT_USE_ITS_IMPLEMENTATION = noClasses()
             .that()
             .resideInAPackage(RUNTIME + "platform..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(RUNTIME + "linux..", RUNTIME + "move..", RUNTIME + "cluster..")
-            .because("the interfaces of platform must not depend on their implementations or users");
+            .resideInAnyPackage(RUNTIME + "linux..")
+            .because("the interfaces of platform must not depend on their implementations");
 
     @ArchTest
     static final ArchRule ONLY_LINUX_USES_JNA = noClasses()
@@ -156,7 +146,7 @@ class ArchitectureTest {
     static final ArchRule ROOT_USES_ONLY_TRUSTED_PATHS = classes()
             .that()
             .resideInAPackage(RUNTIME + ".")
-            .should(new TrustedPaths(Path.of("src/main/java"), TrustedPaths.readList()))
+            .should(new TrustedPaths("src/main/java", TrustedPaths.readList()))
             .because("a path that a user can influence needs a UserAgent or a PinnedFile");
 
     @ArchTest
@@ -182,16 +172,6 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("picocli..", "com.google.gson..")
             .because("only these packages handle commands and their JSON output");
-
-    @ArchTest
-    static final ArchRule ENGINE_DOES_NOT_USE_CLUSTER = noClasses()
-            .that()
-            .resideInAnyPackage(
-                    RUNTIME + "move..", RUNTIME + "home..", RUNTIME + "guest..", RUNTIME + "linux..", RUNTIME + "job..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(RUNTIME + "cluster..", RUNTIME + "sim..")
-            .because("the engine reaches other nodes through the interface Peers, which node connects to cluster");
 
     @ArchTest
     static final ArchRule SAVING_A_JOB_DOES_NOT_KNOW_ITS_DESTINATION = noClasses()
@@ -224,9 +204,6 @@ class ArchitectureTest {
             .and()
             .doNotBelongToAnyOf(Job.class)
             .should()
-            .dependOnClassesThat()
-            .resideInAPackage("..slurm..")
-            .orShould()
             .callMethod(Job.class, "isOfSlurm")
             .orShould()
             .callMethod(Job.class, "slurmId")
@@ -254,15 +231,6 @@ class ArchitectureTest {
                     RUNTIME + "move",
                     RUNTIME + "move.steps..")
             .because("control messages carry the records of moves, but depend on neither their steps nor the kernel");
-
-    @ArchTest
-    static final ArchRule RUNTIME_DOES_NOT_USE_CONSOLE = noClasses()
-            .that()
-            .resideInAPackage(ALL_PACKAGES)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("javafx..", "org.fulcrum.views..", "org.fulcrum.app..")
-            .because("postal <- runtime <- views <- app: the same jar also runs on nodes without a screen");
 
     @ArchTest
     static final ArchRule ONLY_THE_DAEMON_PRINTS_TO_STANDARD_OUTPUT = noClasses()

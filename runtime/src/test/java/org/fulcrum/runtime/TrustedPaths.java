@@ -45,12 +45,15 @@ final class TrustedPaths extends ArchCondition<JavaClass> {
             + "|\\w*MOUNT\\w*|PIVOT_ROOT|EXECVE\\w*|\\w+NOTIFY_(ADD_WATCH|MARK))\\b");
     private static final Pattern CALL_SITE = Pattern.compile("\\b(call|require|begin|endBy|callOrThrow)\\(");
 
-    private final Path sources;
+    private final String sources;
     private final Map<String, Set<String>> listed = new HashMap<>();
     private final Map<String, List<JavaAccess<?>>> accessesByClass = new HashMap<>();
 
-    /** Takes the root directory of the sources, and a list with lines such as {@code job.Holder Files.list Nr.OPEN}. */
-    TrustedPaths(Path sources, String list) {
+    /**
+     * Takes the directory of the sources in each module, and a list with lines such as {@code job.Holder Files.list
+     * Nr.OPEN}.
+     */
+    TrustedPaths(String sources, String list) {
         super("use no other paths as root than those in " + LIST);
         this.sources = sources;
         list.lines()
@@ -69,9 +72,14 @@ final class TrustedPaths extends ArchCondition<JavaClass> {
         }
     }
 
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
+    /** Searches the working directory, and the modules below it. */
+    private String sourceOf(JavaClass type) {
+        try (Stream<Path> modules = Files.walk(Path.of("."), 1)) {
+            return Files.readString(modules.map(
+                            module -> module.resolve(sources, type.getName().replace('.', '/') + ".java"))
+                    .filter(Files::exists)
+                    .findFirst()
+                    .orElseThrow());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -125,7 +133,7 @@ final class TrustedPaths extends ArchCondition<JavaClass> {
         if (ofRoot.isEmpty()) {
             return Stream.empty();
         }
-        String source = read(sources.resolve(type.getName().replace('.', '/') + ".java"));
+        String source = sourceOf(type);
         return PATH_CALL
                 .matcher(source)
                 .results()

@@ -30,7 +30,7 @@ class TrustedPathsTest {
 
     private static List<String> violations(String list) {
         return classes()
-                .should(new TrustedPaths(Path.of("src/test/java"), list))
+                .should(new TrustedPaths("src/test/java", list))
                 .evaluate(new ClassFileImporter().importClasses(TrustedPathsTest.class, Sample.class))
                 .getFailureReport()
                 .getDetails();

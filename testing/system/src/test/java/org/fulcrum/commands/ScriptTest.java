@@ -56,7 +56,7 @@ class ScriptTest {
         Path checkout = isBuilt ? REPOSITORY : Files.createDirectory(directory.resolve("checkout"));
         if (!isBuilt) {
             String files =
-                    "fulcrum packaging testing/lab testing/runner testing/system/src/main/resources runtime/src/main/resources";
+                    "fulcrum packaging testing/lab testing/runner testing/system/src/main/resources runtime/daemon/src/main/resources";
             Checkout.run("sh", "-c", "tar -c --exclude=target " + files + " | tar -x -C $0", checkout.toString());
         }
         String verbs = "bench,bench idle,build,console,demo,demo --once,gallery,lab,lab up,lab down,lab chaos,"

@@ -54,7 +54,7 @@ class UpgradeTest {
         String commit = Checkout.run("packaging/release-commit.sh", number);
         Path oldRelease = Path.of(Checkout.run("testing/lab/old-release.sh", commit, System.getProperty("java.home")));
         String oldKeys = Files.readString(
-                oldRelease.resolve("runtime/src/main/java/org/fulcrum/runtime/input/file/ConfigKeys.java"));
+                Path.of(Checkout.run("find", oldRelease.resolve("runtime").toString(), "-name", "ConfigKeys.java")));
         for (String node : NODES) {
             Path config = stop(node).configFile();
             Files.write(

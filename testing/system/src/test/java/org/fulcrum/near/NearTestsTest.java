@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -114,14 +115,13 @@ class NearTestsTest {
 
     private static boolean packageExists(String name) {
         String directory = name.replace('.', '/');
-        return Stream.of(
-                        "postal/src/main/java/org/fulcrum/",
-                        "runtime/src/main/java/org/fulcrum/",
-                        "views/src/main/java/org/fulcrum/",
-                        "packaging/src/main/java/org/fulcrum/",
-                        "testing/system/src/main/java/org/fulcrum/",
-                        "testing/system/src/main/resources/org/fulcrum/",
-                        "")
-                .anyMatch(root -> Files.isDirectory(REPOSITORY.resolve(root + directory)));
+        try (Stream<Path> modules = Files.walk(REPOSITORY, 2)) {
+            return Files.isDirectory(REPOSITORY.resolve(directory))
+                    || modules.flatMap(module -> Stream.of("java", "resources")
+                                    .map(kind -> module.resolve("src/main", kind, "org/fulcrum", directory)))
+                            .anyMatch(Files::isDirectory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -29,7 +29,7 @@ class SourceRulesTest {
                 classes.merge(String.valueOf(file.getParent()), 1, Integer::sum);
             }
         }
-        assertTrue(classes.containsKey("runtime/src/main/java/org/fulcrum/runtime/abi"), classes.toString());
+        assertTrue(classes.containsKey("runtime/linux/src/main/java/org/fulcrum/runtime/abi"), classes.toString());
         classes.values().removeIf(count -> count <= MAX_CLASSES);
         assertEquals(Map.of(), classes);
     }

@@ -15,7 +15,6 @@ import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
-import org.fulcrum.runtime.member.socket.VerbHandler.Progress;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.plan.PlanModel;
 

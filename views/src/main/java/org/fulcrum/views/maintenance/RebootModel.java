@@ -18,7 +18,6 @@ import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
-import org.fulcrum.runtime.member.socket.VerbHandler.Progress;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.RebootTimeline;

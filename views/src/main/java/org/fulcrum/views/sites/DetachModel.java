@@ -8,7 +8,6 @@ import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
-import org.fulcrum.runtime.member.socket.VerbHandler.Progress;
 import org.fulcrum.views.plan.PlanModel;
 
 /**

@@ -18,6 +18,7 @@ import org.fulcrum.runtime.linux.sys.ChildProcesses;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.member.config.ConfigFile;
 import org.fulcrum.runtime.member.config.ConfiguredCommand;
+import org.fulcrum.runtime.member.config.Diagnosis;
 import org.fulcrum.runtime.member.config.Diagnosis.Level;
 import org.fulcrum.runtime.member.config.NodeConfig;
 import org.slf4j.Logger;

@@ -96,7 +96,7 @@ class JobSubmitPluginTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(files = "../testing/support/protection-options.csv", quoteCharacter = '\'')
+    @CsvFileSource(files = "../../testing/support/protection-options.csv", quoteCharacter = '\'')
     void pluginAndNodeAgreeOnProtection(String interval, String paths, boolean works) throws Exception {
         String answer = submit("#FULCRUM --protect='" + interval + "' --protect-except='" + paths + "'");
 
