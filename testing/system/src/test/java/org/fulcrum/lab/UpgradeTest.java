@@ -184,8 +184,11 @@ class UpgradeTest {
         stored.order("hibernate");
 
         upgrade("n3");
-        leftBehind.order("hibernate"); // a home of 0.3 cannot lead the order
+        if (release.equals(OLD_RELEASE)) { // a node of an older release takes no requests
+            leftBehind.order("hibernate");
+        }
         upgrade("n1");
+        leftBehind.order("hibernate");
         upgrade("n2");
         leftBehind.order("resume");
         leftBehind.assertRanOnce("1 2 3");

@@ -86,12 +86,6 @@ public record Activity(
         return new Activity(id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, reason, other, job);
     }
 
-    /** Returns this move as release 0.1 can read it. */
-    public Activity withoutAppendices() {
-        return new Activity(
-                id, process, from, to, phase, bytesDone, bytesTotal, ageMillis, result, job.isPresent() ? "" : reason);
-    }
-
     /** Returns this move as that of a whole job, or of one process. */
     public Activity ofJob(Optional<String> jobId) {
         return new Activity(

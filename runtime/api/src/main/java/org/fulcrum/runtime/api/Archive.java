@@ -36,8 +36,8 @@ public interface Archive {
     /** The cluster at an earlier time. */
     record Past(ClusterSnapshot snapshot, List<JobSnapshot> jobs) {}
 
-    /** Returns both {@link #snapshotAt} and {@link #jobsAt}. A node of release 0.2 has no jobs in its history. */
+    /** Returns both {@link #snapshotAt} and {@link #jobsAt}. */
     default CompletableFuture<Past> pastAt(Instant time) {
-        return snapshotAt(time).thenCombine(jobsAt(time).exceptionally(_ -> List.of()), Past::new);
+        return snapshotAt(time).thenCombine(jobsAt(time), Past::new);
     }
 }

@@ -3,7 +3,6 @@ package org.fulcrum.runtime.api;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.compat.ReasonMarks;
@@ -26,7 +25,7 @@ import org.fulcrum.runtime.api.job.JobName;
  * @param result how the event ended
  * @param detail what happened, as one line for people
  * @param warnings what a job that has moved may notice at its new home, if the reader may see this
- * @param job id of the job that the event is about as a whole; else empty, as always from release 0.2
+ * @param job id of the job that the event is about as a whole; else empty
  * @param jobName that job, or else the job of {@code process}
  */
 public record ClusterEvent(
@@ -46,11 +45,9 @@ public record ClusterEvent(
         String job,
         Optional<JobName> jobName) {
 
-    /** Copies the warnings. The JSON of release 0.2 has none. */
+    /** Copies the warnings. */
     public ClusterEvent {
-        warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
-        job = Objects.requireNonNullElse(job, "");
-        jobName = Objects.requireNonNullElse(jobName, Optional.empty());
+        warnings = List.copyOf(warnings);
     }
 
     /** Returns {@link #detail}, followed by the warnings. */

@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.api;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,9 +14,9 @@ public sealed interface MoveResult {
      * @param warnings what a job may notice at its new home
      */
     record Moved(MoveCost cost, List<Reason> warnings) implements MoveResult {
-        /** Copies the warnings. The JSON of release 0.2 has none. */
+        /** Copies the warnings. */
         public Moved {
-            warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+            warnings = List.copyOf(warnings);
         }
 
         /** Creates a result without warnings. */

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.api;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.fulcrum.runtime.api.job.JobName;
 
@@ -35,13 +34,9 @@ public record NodeLoss(
      * @param key home node and pid
      * @param user name of the owner; empty if unknown
      * @param command command line; empty if unknown
-     * @param job the job of the program; empty if it has none, as always from release 0.2
+     * @param job the job of the program; empty if it has none
      */
     public record Program(ProcessKey key, String user, String command, Optional<JobName> job) {
-        /** Accepts a missing job. */
-        public Program {
-            job = Objects.requireNonNullElse(job, Optional.empty());
-        }
 
         /** Creates a program without a job. */
         public Program(ProcessKey key, String user, String command) {
@@ -49,10 +44,10 @@ public record NodeLoss(
         }
     }
 
-    /** Copies the lists. A node of release 0.1 sends no unreachable programs. */
+    /** Copies the lists. */
     public NodeLoss {
         programs = List.copyOf(programs);
-        unreachable = List.copyOf(Objects.requireNonNullElse(unreachable, List.of()));
+        unreachable = List.copyOf(unreachable);
     }
 
     /** Creates the death of a node without unreachable programs. */

@@ -13,17 +13,8 @@ public record NodeRelease(int major, int minor, int minProtocol, int maxProtocol
     /** The release of the running code. Its number must be the version in pom.xml. */
     public static final NodeRelease CURRENT = new NodeRelease(0, 5, 3, 3);
 
-    /** Release 0.3, which cannot test the UDP port of job networks. */
-    public static final NodeRelease V0_3 = new NodeRelease(0, 3, 3, 3);
-
-    /** Release 0.2, which begins the move of a job without naming its release. */
-    public static final NodeRelease V0_2 = new NodeRelease(0, 2, 3, 3);
-
-    /** Release 0.1, which sends neither its number nor feature flags. */
-    public static final NodeRelease V0_1 = new NodeRelease(0, 1, 2, 2);
-
-    /** Release 0.0, which sends no version at all. */
-    public static final NodeRelease V0_0 = new NodeRelease(0, 0, 1, 1);
+    /** The oldest release with which this release works in one cluster. */
+    public static final NodeRelease V0_4 = new NodeRelease(0, 4, 3, 3);
 
     /** Returns the release number, such as {@code 0.2}. */
     public String number() {
@@ -40,9 +31,9 @@ public record NodeRelease(int major, int minor, int minProtocol, int maxProtocol
         return Math.max(minProtocol, other.minProtocol) <= Math.min(maxProtocol, other.maxProtocol);
     }
 
-    /** Returns whether whole jobs can move between two releases. Since 0.3, the nodes compare their formats. */
-    public boolean exchangesJobsWith(NodeRelease other) {
-        return V0_2.isBefore(this) == V0_2.isBefore(other);
+    /** Returns whether the running code exchanges requests and whole jobs with a node of this release. */
+    public boolean isSupported() {
+        return !isBefore(V0_4);
     }
 
     /** Returns whether this release is older than another one. */

@@ -1,6 +1,5 @@
 package org.fulcrum.runtime.api;
 
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -58,11 +57,6 @@ public record NodeSnapshot(
         String automation,
         Optional<NodeRelease> release,
         long ageMillis) {
-
-    /** Accepts a missing release: a console that reads the JSON of a node of release 0.1 through ssh finds none. */
-    public NodeSnapshot {
-        release = Objects.requireNonNullElse(release, Optional.empty());
-    }
 
     /** Returns the fraction of the memory that is in use, 0 to 1; 0 when the total is unknown. */
     public double memoryUsedFraction() {

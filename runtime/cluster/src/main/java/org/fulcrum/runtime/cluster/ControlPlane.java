@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.cluster.codec.ReportBudget;
 import org.fulcrum.runtime.cluster.codec.WireCodec;
@@ -250,8 +249,7 @@ public final class ControlPlane implements AutoCloseable {
                     .sendTo(
                             members,
                             message instanceof NodeReport report
-                                    ? ReportBudget.fit(readableBy(members, report))
-                                            .withCommands(ProcessCommand::withoutArguments)
+                                    ? ReportBudget.fit(report).withCommands(ProcessCommand::withoutArguments)
                                     : message);
         } catch (WireException notSent) {
             LOG.warn(
@@ -389,13 +387,5 @@ public final class ControlPlane implements AutoCloseable {
     public void close() {
         requests.close();
         group.join().close();
-    }
-
-    /** A node of release 0.1 would drop a report with the rounds or the job of a move. */
-    private static NodeReport readableBy(List<Address> members, NodeReport report) {
-        boolean hasEarlier = members.stream()
-                .flatMap(member -> NodeAddress.releaseOf(member).stream())
-                .anyMatch(release -> release.maxProtocol() <= NodeRelease.V0_1.maxProtocol());
-        return hasEarlier ? report.withActivities(Activity::withoutAppendices) : report;
     }
 }

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.jobmanager;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +22,6 @@ public record JobDrainPlan(
         List<NodeNeed> needDetails,
         Map<String, Long> endSeconds,
         List<String> partners) {
-    /** A node of release 0.3 reports no times and no partners. */
-    public JobDrainPlan {
-        endSeconds = Objects.requireNonNullElse(endSeconds, Map.of());
-        partners = Objects.requireNonNullElse(partners, List.of());
-    }
 
     /**
      * One job. The shown id of a part is {@code JOB/NODE}. The name of a job of Slurm begins with its id there.

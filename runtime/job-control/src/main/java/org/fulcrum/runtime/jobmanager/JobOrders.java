@@ -145,8 +145,7 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
             throw new OperatorException("there-already", self + " is already the home of job " + request.job());
         }
         if (!to.equals(JobMover.BEST) && !site.contains(to)) {
-            throw new OperatorException(
-                    "unknown-node", to + " is no node of this site with release 0.2 or later; see `fulcrum nodes`");
+            throw new OperatorException("unknown-node", to + " is no node of this site; see `fulcrum nodes`");
         }
         return to;
     }

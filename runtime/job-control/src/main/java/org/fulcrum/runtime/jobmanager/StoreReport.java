@@ -3,7 +3,6 @@ package org.fulcrum.runtime.jobmanager;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.JobStore;
@@ -31,11 +30,6 @@ public record StoreReport(
         int overdue,
         List<String> leaseWarnings) {
     private static final int MAX_PROBLEMS = 20;
-
-    /** Nodes of release 0.3 send no warnings. */
-    public StoreReport {
-        leaseWarnings = Objects.requireNonNullElse(leaseWarnings, List.of());
-    }
 
     /** Checks the directory. With {@code reseals}, first seals all jobs with the newest key. */
     static StoreReport of(String self, Optional<JobStore> store, JobMoves moves, boolean reseals) {

@@ -217,9 +217,7 @@ public final class NodeReboots implements AutoCloseable {
         for (String node : order.nodes()) {
             Probe probe = probes.get(node);
             if (probe == null) {
-                problems.add(
-                        node
-                                + " is no node of this site with release 0.3 or later, or does not answer (leave it out to reboot the others)");
+                problems.add(node + " is no node of this site, or does not answer (leave it out to reboot the others)");
             } else if (!probe.hasCommand()) {
                 problems.add(node + " has no reboot.command in its configuration");
             } else if (order.hibernates() && !probe.canStore()) {

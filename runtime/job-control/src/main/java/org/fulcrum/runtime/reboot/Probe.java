@@ -15,10 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param failure why {@code reboot.command} has not rebooted the machine
  * @param notReady what the node waits for before its check; empty if it is ready
  * @param checkOutput the end of what a check that has failed has printed
- * @param forecast null unless the leader has asked for it, and for a node of release 0.3
- * @param isOutsideSlurm false also for a node of release 0.3
+ * @param forecast null unless the leader has asked for it
  * @param partners the other nodes of the node's multi-node jobs
- * @param storedJobs null unless the leader has asked for them, and for a node of release 0.3
+ * @param storedJobs null unless the leader has asked for them
  */
 record Probe(
         String boot,
@@ -37,11 +36,8 @@ record Probe(
         boolean isOutsideSlurm,
         List<String> partners,
         @Nullable StoredJobs storedJobs) {
-    Probe {
-        partners = Objects.requireNonNullElse(partners, List.of());
-    }
 
-    /** The questions of the leader besides the state. A node of release 0.3 ignores this. */
+    /** The questions of the leader besides the state. */
     enum Question {
         NONE,
         BLOCKERS_OF_MOVING,

@@ -73,7 +73,7 @@ record RebootRequests(Membership membership) {
                 .filter(name -> membership
                         .controlPlane()
                         .releaseOf(name)
-                        .filter(NodeRelease.V0_3::isBefore)
+                        .filter(NodeRelease::isSupported)
                         .isPresent())
                 .collect(Collectors.toSet());
     }

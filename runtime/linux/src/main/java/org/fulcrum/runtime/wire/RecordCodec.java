@@ -69,12 +69,6 @@ public final class RecordCodec {
         return in.string(Wire.MAX_TEXT_BYTES);
     }
 
-    /** Returns the first field of an encoded value of a sealed interface. This field must be a text. */
-    public static String firstText(FrameReader in) throws IOException {
-        String unusedKind = kindOf(in);
-        return new FrameReader(in.slice(MAX_BYTES)).string(Wire.MAX_TEXT_BYTES);
-    }
-
     private static void write(FrameWriter out, Type type, Object value) throws ReflectiveOperationException {
         switch (value) {
             case Integer number -> out.putInt(number);

@@ -11,10 +11,7 @@ import org.fulcrum.runtime.platform.ProcessSettings;
 import org.fulcrum.runtime.platform.ThreadImage;
 import org.fulcrum.runtime.platform.Vma;
 
-/**
- * Decodes images without sections. Versions 2 and 3 of the journal contain such images, and hosts of release 0.1 send
- * them.
- */
+/** Decodes images without sections. Versions 2 and 3 of the journal contain such images. */
 public final class UntaggedImage {
     private UntaggedImage() {}
 
@@ -29,8 +26,7 @@ public final class UntaggedImage {
         return image;
     }
 
-    /** Reads the fields that the journal and a move have in common. */
-    static CapturedProcess read(FrameReader r, boolean withScheduling) throws FrameException {
+    private static CapturedProcess read(FrameReader r, boolean withScheduling) throws FrameException {
         int pid = r.int32();
         long base = r.int64();
         int slots = r.int32();

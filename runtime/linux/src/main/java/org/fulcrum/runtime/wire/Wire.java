@@ -50,13 +50,10 @@ public final class Wire {
                 .payload();
     }
 
-    /** Decodes the payload of REATTACHED. A host of release 0.1 sends no version. */
+    /** Decodes the payload of REATTACHED. */
     public static Reattached reattached(byte[] payload) throws FrameException {
         FrameReader r = new FrameReader(payload);
-        return new Reattached(
-                r.bool(),
-                r.remaining() > 0 ? r.u8() : Release01Frames.PROTOCOL,
-                r.remaining() > 0 ? r.bytes(payload.length) : new byte[0]);
+        return new Reattached(r.bool(), r.u8(), r.remaining() > 0 ? r.bytes(payload.length) : new byte[0]);
     }
 
     /** Encodes one text, of which at most 2,000 characters are kept. */
@@ -82,7 +79,8 @@ public final class Wire {
         return w.payload();
     }
 
-    static HomecomingCause homecomingCause(FrameReader r) throws FrameException {
+    /** Decodes the payload of NEED_HOME. */
+    public static HomecomingCause homecomingCause(FrameReader r) throws FrameException {
         String text = r.string(MAX_TEXT_BYTES);
         return new HomecomingCause(
                 HomecomingCause.Kind.of(r.u8()), text, r.bool() ? OptionalInt.of(r.int32()) : OptionalInt.empty());

@@ -225,18 +225,7 @@ class WireTest {
                 new HomecomingCause(HomecomingCause.Kind.HOST_STOPS, "other words", OptionalInt.empty()),
                 HomecomingCause.of(HomecomingCause.HOST_STOPS.text()),
                 HomecomingCause.of("ioctl", Nr.IOCTL, new long[] {0}))) {
-            assertEquals(cause, HostFrames.CURRENT.homecomingCause(new FrameReader(Wire.homecomingCause(cause))));
+            assertEquals(cause, Wire.homecomingCause(new FrameReader(Wire.homecomingCause(cause))));
         }
-    }
-
-    @Test
-    void textsOfRelease0_1BecomeHomecomingCauses() throws FrameException {
-        assertEquals(HomecomingCause.HOST_STOPS, causeOfRelease01("the host is shutting down"));
-        assertEquals(HomecomingCause.of("ioctl", Nr.IOCTL, new long[] {5}), causeOfRelease01("ioctl of descriptor 5"));
-        assertEquals(HomecomingCause.of("fork"), causeOfRelease01("fork"));
-    }
-
-    private static HomecomingCause causeOfRelease01(String text) throws FrameException {
-        return HostFrames.of(2).homecomingCause(new FrameReader(Wire.text(text)));
     }
 }

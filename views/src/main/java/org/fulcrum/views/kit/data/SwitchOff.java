@@ -44,8 +44,7 @@ public final class SwitchOff {
         if (Freshness.of(node.ageMillis()) != Freshness.FRESH) {
             return Optional.of("unknown, its last report is " + Formats.age(node.ageMillis()) + " old");
         }
-        if (node.release()
-                .filter(release -> !NodeRelease.V0_2.isBefore(release))
+        if (node.release().filter(release -> !release.isSupported())
                 .isPresent()) {
             return Optional.of("unknown, the node runs an earlier release");
         }

@@ -3,7 +3,6 @@ package org.fulcrum.runtime.api.job;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -11,9 +10,8 @@ import java.util.Optional;
  *
  * @param jobs the living jobs, and the latest jobs that have ended; the first node of a site adds the stored jobs
  * @param obstacles why single processes cannot move, by pid
- * @param switchOff whether the machine is safe to switch off; empty from a node of release 0.2
- * @param obstacleKinds the word of the {@code ObstacleKind} of each examined job, by id; an empty word if it has none.
- *     A node of release 0.3 sends no entries
+ * @param switchOff whether the machine is safe to switch off; empty if the node has not answered
+ * @param obstacleKinds the word of the {@code ObstacleKind} of each examined job, by id; an empty word if it has none
  * @param restarts the protected jobs of absent nodes; only the first node of a site reports them
  */
 public record HomeJobs(
@@ -39,7 +37,7 @@ public record HomeJobs(
      * @param hibernates whether that drain stores the jobs for which no node has room
      */
     public record Traits(boolean isOfSlurm, boolean canStore, boolean drainsJobs, boolean hibernates) {
-        /** The traits of a node that has not answered, or that runs release 0.2. */
+        /** The traits of a node that has not answered. */
         public static final Traits NONE = new Traits(false, false, false, false);
     }
 
@@ -47,10 +45,8 @@ public record HomeJobs(
     public HomeJobs {
         jobs = List.copyOf(jobs);
         obstacles = Map.copyOf(obstacles);
-        switchOff = Objects.requireNonNullElse(switchOff, Optional.empty());
-        traits = Objects.requireNonNullElse(traits, Traits.NONE);
-        obstacleKinds = Map.copyOf(Objects.requireNonNullElse(obstacleKinds, Map.of()));
-        restarts = List.copyOf(Objects.requireNonNullElse(restarts, List.of()));
+        obstacleKinds = Map.copyOf(obstacleKinds);
+        restarts = List.copyOf(restarts);
     }
 
     /** Creates a report without kinds of obstacles and without restarts. */

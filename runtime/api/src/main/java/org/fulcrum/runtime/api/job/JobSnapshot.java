@@ -2,7 +2,6 @@ package org.fulcrum.runtime.api.job;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -14,11 +13,11 @@ import java.util.Optional;
  * @param members the processes, the first process first; empty after the end
  * @param end how the job has ended; empty while it lives
  * @param obstacle why the job cannot get a new home; empty if nothing is known to prevent this
- * @param warnings what the job may notice at a new home; empty from a node of release 0.2
+ * @param warnings what the job may notice at a new home
  * @param image empty unless the job is in the checkpoint directory
  * @param slurmId empty if the job is no job of Slurm
  * @param waiting empty unless the job waits for Slurm while it has processes
- * @param parts empty unless this is one of several parts of a job; empty from a node that reports no parts
+ * @param parts empty unless this is one of several parts of a job
  * @param checkpoints empty unless the job runs and its user has asked for protection
  */
 public record JobSnapshot(
@@ -70,7 +69,7 @@ public record JobSnapshot(
      * @param pid process id on the home node
      * @param node node on which the process runs
      * @param rank rank in its MPI job; -1 for other processes
-     * @param usesDicom whether the rank sends its messages through DiCOM; false from a node of release 0.3
+     * @param usesDicom whether the rank sends its messages through DiCOM
      */
     public record Member(int pid, String node, String command, int rank, boolean usesDicom) {
         /** Creates a member without DiCOM. */
@@ -88,12 +87,7 @@ public record JobSnapshot(
     /** Copies the lists. */
     public JobSnapshot {
         members = List.copyOf(members);
-        warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
-        image = Objects.requireNonNullElse(image, Optional.empty());
-        slurmId = Objects.requireNonNullElse(slurmId, "");
-        waiting = Objects.requireNonNullElse(waiting, Optional.empty());
-        parts = Objects.requireNonNullElse(parts, Optional.empty());
-        checkpoints = Objects.requireNonNullElse(checkpoints, Optional.empty());
+        warnings = List.copyOf(warnings);
     }
 
     /** Creates a job without protection. */

@@ -1,14 +1,12 @@
 package org.fulcrum.runtime.api.job;
 
-import java.util.Objects;
-
 /**
  * Something that would notice if the machine of a node was switched off.
  *
  * @param subject id of a job, or {@code NODE:PID}; empty for a need of the whole node, and for a guest that is still
  *     arriving
  * @param text why the node is needed
- * @param underWay whether the need will end without help; a node of release 0.2 does not report this
+ * @param underWay whether the need will end without help
  * @param shownId the subject as people see it; a part of a job is {@code JOB/NODE}, and a Slurm job begins with its id
  *     there
  */
@@ -27,11 +25,6 @@ public record NodeNeed(Kind kind, String subject, String text, boolean underWay,
 
     /** The only need of a node that has just begun a drain of its jobs. */
     public static final NodeNeed UNCHECKED = new NodeNeed(Kind.JOB, "", "the jobs have not been checked yet", true);
-
-    /** Nodes of release 0.2 report no shown id. */
-    public NodeNeed {
-        shownId = Objects.requireNonNullElse(shownId, subject);
-    }
 
     /** Creates a need that shows its subject unchanged. */
     public NodeNeed(Kind kind, String subject, String text, boolean underWay) {

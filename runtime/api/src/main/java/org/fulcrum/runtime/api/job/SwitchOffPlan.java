@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.api.job;
 
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The preview of a drain that gives all jobs of a node new homes.
@@ -31,9 +30,9 @@ public record SwitchOffPlan(List<Step> jobs, List<NodeNeed> needs, List<String> 
             boolean usesStream,
             List<String> warnings,
             boolean lacksRoom) {
-        /** Copies the warnings. The JSON of release 0.2 has none. */
+        /** Copies the warnings. */
         public Step {
-            warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+            warnings = List.copyOf(warnings);
         }
     }
 }

@@ -36,11 +36,10 @@ public record RebootProgress(
      */
     public record Node(String name, RebootStage stage, Instant since, String detail) {}
 
-    /** Copies the lists. A login node of release 0.3 does not report {@code atOnce}. */
+    /** Copies the lists. */
     public RebootProgress {
         nodes = List.copyOf(nodes);
         warnings = List.copyOf(warnings);
-        atOnce = Math.max(1, atOnce);
     }
 
     /** Returns whether the reboot has not ended. */

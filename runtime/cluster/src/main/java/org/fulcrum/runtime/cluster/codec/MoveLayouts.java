@@ -15,7 +15,7 @@ final class MoveLayouts {
 
     private MoveLayouts() {}
 
-    /** Version 5 appends the cause of an automatic move, and version 6 the timing. Release 0.1 reads version 4. */
+    /** Version 5 appends the cause of an automatic move, and version 6 the timing. */
     static MessageLayout<ControlMessage.MoveQuestion> moveQuestion() {
         return new MessageLayout<>(
                 4,

@@ -16,7 +16,7 @@ import org.fulcrum.runtime.platform.NodeReading;
 
 /**
  * Layout of {@link NodeReport} and its parts on the wire. Version 8 appends the rounds of moves, and version 9 their
- * jobs. A report without either keeps version 7, which release 0.1 reads.
+ * jobs. A report without either keeps version 7.
  */
 final class ReportLayout {
     private static final List<Residency> RESIDENCIES = List.of(Residency.values());

@@ -10,10 +10,9 @@ import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveQuestion;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
 import org.fulcrum.runtime.move.rules.Reservation;
 
-/** Layouts of the request for a place and of its answer. Without an offer, both have the layout of release 0.1. */
+/** Layouts of the request for a place and of its answer. */
 final class ReserveLayouts {
     private static final int MIN_TEXT_BYTES = 2;
-    private static final int PLAIN_QUESTION = 4;
     private static final int QUESTION_WITH_OFFER = 5;
     private static final int QUESTION_WITH_CAUSE = 6;
     private static final int ANSWER_VERSION = 2;
@@ -22,31 +21,27 @@ final class ReserveLayouts {
 
     static MessageLayout<ReserveQuestion> question() {
         return new MessageLayout<>(
-                PLAIN_QUESTION,
+                QUESTION_WITH_OFFER,
                 QUESTION_WITH_CAUSE,
                 ReserveLayouts::versionOf,
                 (out, m) -> {
                     out.writeLong(m.id());
                     request(out, m.request());
-                    m.offer().ifPresent(offer -> {
-                        offer(out, offer);
-                        WireParts.causeOf(m.request().motive()).ifPresent(cause -> WireFields.text(out, cause.word()));
-                    });
+                    offer(out, m.offer());
+                    WireParts.causeOf(m.request().motive()).ifPresent(cause -> WireFields.text(out, cause.word()));
                 },
                 ReserveLayouts::readQuestion);
     }
 
     private static int versionOf(ReserveQuestion question) {
-        if (question.offer().isEmpty()) {
-            return PLAIN_QUESTION;
-        }
+
         return WireParts.causeOf(question.request().motive()).isPresent() ? QUESTION_WITH_CAUSE : QUESTION_WITH_OFFER;
     }
 
     private static ReserveQuestion readQuestion(Input in, int version) {
         long id = in.readLong();
         Reservation.Request r = request(in);
-        Optional<ProtocolOffer> offer = version >= QUESTION_WITH_OFFER ? Optional.of(offer(in)) : Optional.empty();
+        ProtocolOffer offer = offer(in);
         Optional<MoveOrder.Motive> motive =
                 version >= QUESTION_WITH_CAUSE ? WireParts.withCause(in, r.motive()) : r.motive();
         return new ReserveQuestion(
@@ -57,18 +52,13 @@ final class ReserveLayouts {
 
     static MessageLayout<ReserveAnswer> answer() {
         return new MessageLayout<>(
-                ANSWER_VERSION - 1,
                 ANSWER_VERSION,
-                m -> m.offer().isPresent() ? ANSWER_VERSION : ANSWER_VERSION - 1,
                 (out, m) -> {
                     out.writeLong(m.id());
                     reply(out, m.reply());
-                    m.offer().ifPresent(offer -> offer(out, offer));
+                    offer(out, m.offer());
                 },
-                (in, version) -> new ReserveAnswer(
-                        in.readLong(),
-                        reply(in),
-                        version == ANSWER_VERSION ? Optional.of(offer(in)) : Optional.empty()));
+                in -> new ReserveAnswer(in.readLong(), reply(in), offer(in)));
     }
 
     private static void offer(Output out, ProtocolOffer offer) {

@@ -53,9 +53,9 @@ public final class WireCodec {
         return encode(Optional.empty(), message, MAX_BYTES);
     }
 
-    /** Encodes an answer of at most {@code maxBytes} bytes. */
-    public byte[] encodeAnswer(ControlMessage.Answer answer, int maxBytes) throws WireException {
-        return encode(Optional.empty(), answer, maxBytes);
+    /** Encodes an answer of at most {@link #MAX_ANSWER_BYTES}. */
+    public byte[] encodeAnswer(ControlMessage.Answer answer) throws WireException {
+        return encode(Optional.empty(), answer, MAX_ANSWER_BYTES);
     }
 
     /** Encodes a request: the caller, then the question. */

@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.RequestStream;
@@ -172,14 +171,6 @@ public final class MemberDirectory {
 
     public Optional<Address> address(String name) {
         return Optional.ofNullable(addressByName.get(name)).map(MemberAddress::address);
-    }
-
-    /** Returns whether a member is known to be a node of release 0.0 or 0.1. */
-    public boolean runsEarlierRelease(String name) {
-        return address(name)
-                .flatMap(NodeAddress::releaseOf)
-                .filter(release -> release.maxProtocol() <= NodeRelease.V0_1.maxProtocol())
-                .isPresent();
     }
 
     /** Returns the identity that the certificate of a node must have; empty if the node is unknown. */

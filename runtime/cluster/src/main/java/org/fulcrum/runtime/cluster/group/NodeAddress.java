@@ -20,6 +20,11 @@ public final class NodeAddress {
     /** The lower half has three bytes about the release, and then these random bits. */
     private static final long RANDOM_BITS = (1L << 40) - 1;
 
+    /** The addresses of the first two releases lack their numbers. An operator must still see what such a node runs. */
+    private static final NodeRelease V0_0 = new NodeRelease(0, 0, 1, 1);
+
+    private static final NodeRelease V0_1 = new NodeRelease(0, 1, 2, 2);
+
     private NodeAddress() {}
 
     /** Returns a new address for this node. */
@@ -40,11 +45,11 @@ public final class NodeAddress {
             return Optional.empty();
         }
         if ((uuid.getMostSignificantBits() & ~0xffL) != MARK) {
-            return Optional.of(NodeRelease.V0_0);
+            return Optional.of(V0_0);
         }
         int maxProtocol = (int) (uuid.getMostSignificantBits() & 0xff);
-        if (maxProtocol == NodeRelease.V0_1.maxProtocol()) {
-            return Optional.of(NodeRelease.V0_1); // the whole lower half is random
+        if (maxProtocol == V0_1.maxProtocol()) {
+            return Optional.of(V0_1); // the whole lower half is random
         }
         int numbers = (int) (uuid.getLeastSignificantBits() >>> 40);
         return Optional.of(new NodeRelease((numbers >> 8) & 0xff, numbers & 0xff, numbers >> 16, maxProtocol));

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import org.fulcrum.runtime.api.NodeRelease;
 import org.jgroups.Address;
 
 /**
@@ -27,14 +26,9 @@ final class Watchers {
         return view.size() > SMALL_GROUP;
     }
 
-    /**
-     * Returns the watchers of a view. The list is empty if all members watch each other, as those of release 0.2 do.
-     */
+    /** Returns the watchers of a view. The list is empty if all members watch each other. */
     static List<Address> of(List<Address> view) {
-        boolean hasOldNode = view.stream()
-                .flatMap(member -> NodeAddress.releaseOf(member).stream())
-                .anyMatch(release -> !NodeRelease.V0_2.isBefore(release));
-        return isLarge(view) && !hasOldNode ? List.copyOf(view.subList(0, COUNT)) : List.of();
+        return isLarge(view) ? List.copyOf(view.subList(0, COUNT)) : List.of();
     }
 
     /**

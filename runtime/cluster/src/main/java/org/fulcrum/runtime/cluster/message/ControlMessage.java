@@ -87,10 +87,9 @@ public sealed interface ControlMessage {
      * Asks whether the receiver would accept a process. If the request has a move number, the receiver also reserves
      * the place.
      *
-     * @param offer versions and flags of the sender; empty if the sender runs release 0.1
+     * @param offer versions and flags of the sender
      */
-    record ReserveQuestion(long id, Reservation.Request request, Optional<ProtocolOffer> offer)
-            implements NodeQuestion {}
+    record ReserveQuestion(long id, Reservation.Request request, ProtocolOffer offer) implements NodeQuestion {}
 
     /**
      * Cancels the move of a process, or of the job that begins with it. The receiver is the home node of the process.
@@ -211,9 +210,9 @@ public sealed interface ControlMessage {
     /**
      * Answer to {@link ReserveQuestion}.
      *
-     * @param offer versions and flags of the sender; empty if the question had none
+     * @param offer versions and flags of the sender
      */
-    record ReserveAnswer(long id, Reservation.Reply reply, Optional<ProtocolOffer> offer) implements Answer {}
+    record ReserveAnswer(long id, Reservation.Reply reply, ProtocolOffer offer) implements Answer {}
 
     /** Answer to {@link MailQuestion}: where the mailbox is. */
     record MailAnswer(long id, MailboxLocation location) implements Answer {}

@@ -40,19 +40,6 @@ public sealed interface JobRequest {
                 || this instanceof Reboot;
     }
 
-    /** Returns whether a node of release 0.2 can read the request. */
-    default boolean isOfRelease02() {
-        return !(this instanceof Lead
-                || this instanceof OfStorage
-                || this instanceof CancelHandover
-                || this instanceof Preempt
-                || this instanceof SurveySlurm
-                || this instanceof Readiness
-                || this instanceof Reboot
-                || this instanceof Drain drain && drain.options.hibernates
-                || this instanceof DrainPlan plan && plan.options.hibernates);
-    }
-
     /**
      * A move of a job. It fails if the job has a new home by now.
      *
@@ -66,8 +53,8 @@ public sealed interface JobRequest {
      *
      * @param deadlineSeconds time until the switch-off; 0 for none
      * @param hibernates stores the jobs for which no node has room
-     * @param onlyCloses lets the jobs stay for now; a node of release 0.3 ignores this
-     * @param keepSeconds max time for which a stored Slurm job keeps its nodes; a node of release 0.3 ignores this
+     * @param onlyCloses lets the jobs stay for now
+     * @param keepSeconds max time for which a stored Slurm job keeps its nodes
      */
     record DrainOptions(
             int deadlineSeconds,

@@ -30,9 +30,6 @@ public record ProtocolOffer(NodeRelease release, List<String> features, List<Str
     /** The offer of this node. */
     public static final ProtocolOffer CURRENT = new ProtocolOffer(NodeRelease.CURRENT, FEATURES, FEATURES);
 
-    /** Stands for the offer of release 0.1, which sends none. */
-    public static final ProtocolOffer V0_1 = new ProtocolOffer(NodeRelease.V0_1, List.of(), List.of());
-
     /** Copies the lists. */
     public ProtocolOffer {
         features = List.copyOf(features);

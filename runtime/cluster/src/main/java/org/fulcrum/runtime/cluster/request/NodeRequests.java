@@ -13,17 +13,14 @@ import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodePartners;
-import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
-import org.fulcrum.runtime.cluster.group.NodeAddress;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
@@ -110,11 +107,7 @@ public final class NodeRequests implements Peers, AutoCloseable {
         return ask(
                 node,
                 caller,
-                new ControlMessage.MoveQuestion(
-                        nextId(),
-                        pid,
-                        destination,
-                        directory.runsEarlierRelease(node) ? order.withTiming(MoveTiming.DEFAULT) : order),
+                new ControlMessage.MoveQuestion(nextId(), pid, destination, order),
                 ControlMessage.MoveEnded.class,
                 ControlMessage.MoveEnded::result);
     }
@@ -237,29 +230,6 @@ public final class NodeRequests implements Peers, AutoCloseable {
         return ask(node, caller, question.apply(nextId()), ControlMessage.ArchiveAnswer.class, answer -> answer);
     }
 
-    /** Returns false if a node is known to run a release without whole jobs. */
-    public boolean knowsJobs(String node) {
-        return !directory.runsEarlierRelease(node);
-    }
-
-    /** Returns false if a node is known to run a release without stored jobs. */
-    public boolean storesJobs(String node) {
-        return mayBeNewerThan(NodeRelease.V0_2, node);
-    }
-
-    /** Returns false if a node is known to run a release that cannot read {@link JobRequest.Lead}. */
-    public boolean leadsOrders(String node) {
-        return mayBeNewerThan(NodeRelease.V0_3, node);
-    }
-
-    private boolean mayBeNewerThan(NodeRelease release, String node) {
-        return directory
-                .address(node)
-                .flatMap(NodeAddress::releaseOf)
-                .map(release::isBefore)
-                .orElse(true);
-    }
-
     /** Returns the stream port of another node; empty if the node is unknown. */
     public Optional<InetSocketAddress> streamPort(String node) {
         try {
@@ -350,10 +320,10 @@ public final class NodeRequests implements Peers, AutoCloseable {
         if (mismatch.isPresent()) {
             return Reservation.Reply.otherRelease(mismatch.get());
         }
-        var question = new ControlMessage.ReserveQuestion(nextId(), request, Optional.of(ProtocolOffer.CURRENT));
+        var question = new ControlMessage.ReserveQuestion(nextId(), request, ProtocolOffer.CURRENT);
         ControlMessage.ReserveAnswer answer = OpenQuestions.await(
                 node, ask(node, Caller.runtimeOf(self), question, ControlMessage.ReserveAnswer.class, whole -> whole));
-        address.ifPresent(asked -> answer.offer().ifPresent(offer -> offers.store(node, asked, offer)));
+        address.ifPresent(asked -> offers.store(node, asked, answer.offer()));
         return answer.reply();
     }
 
@@ -415,26 +385,6 @@ public final class NodeRequests implements Peers, AutoCloseable {
     }
 
     private CompletableFuture<ControlMessage.Answer> send(String node, Request request) {
-        if (request.question() instanceof ControlMessage.ForbidPlanQuestion
-                || request.question() instanceof ControlMessage.ListsQuestion
-                || request.question() instanceof ControlMessage.CancelQuestion
-                || request.question() instanceof ControlMessage.AccessQuestion
-                || request.question() instanceof ControlMessage.PartnersQuestion
-                || request.question() instanceof ControlMessage.JobControlQuestion) {
-            // An older node would close the connection, with all other questions on it.
-            if (directory.runsEarlierRelease(node)) {
-                return CompletableFuture.completedFuture(new ControlMessage.ErrorAnswer(
-                        request.question().id(), "other-release", "node " + node + " runs a release before 0.2"));
-            }
-        }
-        if (request.question() instanceof ControlMessage.JobControlQuestion q
-                && !q.request().isOfRelease02()
-                && !storesJobs(node)) {
-            return CompletableFuture.completedFuture(new ControlMessage.ErrorAnswer(
-                    q.id(),
-                    "other-release",
-                    "node " + node + " runs a release before 0.3, which can neither store jobs nor reboot"));
-        }
         try {
             access.check(node, request);
             OpenQuestion open = openQuestions.create(node, request);

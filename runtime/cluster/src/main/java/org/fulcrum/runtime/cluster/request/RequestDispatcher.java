@@ -8,7 +8,6 @@ import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
@@ -171,9 +170,7 @@ final class RequestDispatcher {
         return switch (question) {
             case ControlMessage.ExplainQuestion q ->
                 new ControlMessage.ExplainAnswer(
-                        id,
-                        readableBy(
-                                peer, handler.explain(q.pid(), q.destination().map(Destination::parse), caller)));
+                        id, handler.explain(q.pid(), q.destination().map(Destination::parse), caller));
             case ControlMessage.CancelQuestion q ->
                 new ControlMessage.CancelAnswer(id, handler.cancelMove(q.pid(), caller));
             case ControlMessage.TermsQuestion q ->
@@ -214,22 +211,16 @@ final class RequestDispatcher {
         };
     }
 
-    /** Release 0.1 cannot read the duration of a move, and the release of a console is unknown. */
-    private Verdict readableBy(Identity peer, Verdict verdict) {
-        return !peer.isNode() || directory.runsEarlierRelease(peer.name()) ? verdict.withTotalMillis(0) : verdict;
-    }
-
     /** Reserves a place only for a home node that fits this node. */
     private ControlMessage.Answer reserve(Identity home, ControlMessage.ReserveQuestion question)
             throws OperatorException {
-        ProtocolOffer offer = question.offer().orElse(ProtocolOffer.V0_1);
+
         Optional<String> mismatch =
-                offer.mismatch(home.name(), credentials.self().name(), ProtocolOffer.CURRENT);
+                question.offer().mismatch(home.name(), credentials.self().name(), ProtocolOffer.CURRENT);
         Reservation.Reply reply = mismatch.isPresent()
                 ? Reservation.Reply.otherRelease(mismatch.get())
                 : handler.reserve(question.request());
-        return new ControlMessage.ReserveAnswer(
-                question.id(), reply, question.offer().map(received -> ProtocolOffer.CURRENT));
+        return new ControlMessage.ReserveAnswer(question.id(), reply, ProtocolOffer.CURRENT);
     }
 
     /** Returns the site of a node if that is another site; empty for a node of the local site. */

@@ -69,10 +69,8 @@ public final class RequestServer implements AutoCloseable {
                 Request request = codec.decodeRequest(message);
                 Identity peer = stream.peer()
                         .orElseGet(() -> claimedIdentity(request.caller().node()));
-                int maxBytes =
-                        directory.runsEarlierRelease(peer.name()) ? WireCodec.MAX_BYTES : WireCodec.MAX_ANSWER_BYTES;
-                dispatcher.dispatch(
-                        peer, address, request, answer -> sender.execute(() -> send(stream, answer, maxBytes)));
+
+                dispatcher.dispatch(peer, address, request, answer -> sender.execute(() -> send(stream, answer)));
                 message = stream.receive();
             }
         } catch (WireException wrong) {
@@ -96,12 +94,12 @@ public final class RequestServer implements AutoCloseable {
         return directory.identity(node).orElse(Identity.node(credentials.self().site(), node));
     }
 
-    private void send(RequestStream stream, ControlMessage.Answer answer, int maxBytes) {
+    private void send(RequestStream stream, ControlMessage.Answer answer) {
         try {
-            stream.send(codec.encodeAnswer(answer, maxBytes));
+            stream.send(codec.encodeAnswer(answer));
         } catch (WireException tooLong) {
-            String text = "the answer has more than " + maxBytes / 1024 + " KiB";
-            send(stream, new ControlMessage.ErrorAnswer(answer.id(), "not-sent", text), maxBytes);
+            String text = "the answer has more than " + WireCodec.MAX_ANSWER_BYTES / 1024 + " KiB";
+            send(stream, new ControlMessage.ErrorAnswer(answer.id(), "not-sent", text));
         } catch (IOException ended) {
             stream.close();
         }

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.api.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +28,5 @@ class JobSnapshotTest {
     @Test
     void partsSurviveJson() {
         assertEquals(PART, ApiJson.read(ApiJson.write(PART), JobSnapshot.class));
-    }
-
-    @Test
-    void jobOfAnEarlierNodeHasNoParts() {
-        JsonObject json = ApiJson.write(PART).getAsJsonObject();
-        json.remove("parts");
-
-        assertEquals(Optional.empty(), ApiJson.read(json, JobSnapshot.class).parts());
     }
 }

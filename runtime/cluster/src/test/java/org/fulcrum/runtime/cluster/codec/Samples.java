@@ -72,11 +72,11 @@ public final class Samples {
         all.put(
                 "MoveQuestion",
                 new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withCpuMismatchAllowed()));
-        all.put("ReserveQuestion", new ControlMessage.ReserveQuestion(9, request(3), Optional.empty()));
-        all.put("ReserveQuestion with offer", new ControlMessage.ReserveQuestion(9, request(3), Optional.of(offer())));
+
+        all.put("ReserveQuestion with offer", new ControlMessage.ReserveQuestion(9, request(3), offer()));
         all.put(
                 "ReserveQuestion with cause",
-                new ControlMessage.ReserveQuestion(9, request(3, MoveCause.LOAD), Optional.of(offer())));
+                new ControlMessage.ReserveQuestion(9, request(3, MoveCause.LOAD), offer()));
         all.put(
                 "MoveQuestion with cause",
                 new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.automatic(motive(MoveCause.LOAD))));
@@ -140,8 +140,8 @@ public final class Samples {
         all.put("MoveEnded rolled back", new ControlMessage.MoveEnded(14, new MoveResult.RolledBack(BLOCKER)));
         all.put("MoveEnded lost", new ControlMessage.MoveEnded(15, new MoveResult.Lost(BLOCKER)));
         all.put("MoveEnded ended", new ControlMessage.MoveEnded(16, new MoveResult.Ended()));
-        all.put("Reserved", new ControlMessage.ReserveAnswer(17, reply(), Optional.empty()));
-        all.put("Reserved with offer", new ControlMessage.ReserveAnswer(17, reply(), Optional.of(offer())));
+
+        all.put("Reserved with offer", new ControlMessage.ReserveAnswer(17, reply(), offer()));
         all.put("Failed", new ControlMessage.ErrorAnswer(18, "not-yours", "process n1:4711 belongs to user 0"));
         all.put(
                 "StandingQuestion",

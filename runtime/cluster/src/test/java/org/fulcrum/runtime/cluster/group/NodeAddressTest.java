@@ -23,8 +23,9 @@ class NodeAddressTest {
 
     @Test
     void olderReleasesAreRecognizedAndConsolesHaveNone() {
-        assertEquals(Optional.of(NodeRelease.V0_1), NodeAddress.releaseOf(new UUID(0x66756c6372756d02L, -1)));
-        assertEquals(Optional.of(NodeRelease.V0_0), NodeAddress.releaseOf(UUID.randomUUID()));
+        assertEquals(
+                Optional.of(new NodeRelease(0, 1, 2, 2)), NodeAddress.releaseOf(new UUID(0x66756c6372756d02L, -1)));
+        assertEquals(Optional.of(new NodeRelease(0, 0, 1, 1)), NodeAddress.releaseOf(UUID.randomUUID()));
         assertEquals(Optional.empty(), NodeAddress.releaseOf(ConsoleAddress.create()));
     }
 }

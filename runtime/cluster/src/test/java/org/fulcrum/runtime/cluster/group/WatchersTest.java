@@ -3,20 +3,17 @@ package org.fulcrum.runtime.cluster.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
-import org.fulcrum.runtime.api.NodeRelease;
 import org.jgroups.Address;
 import org.junit.jupiter.api.Test;
 
 class WatchersTest {
 
     @Test
-    void onlyALargeGroupOfNewNodesHasWatchers() {
+    void onlyALargeGroupHasWatchers() {
         List<Address> large = Addresses.of(Watchers.SMALL_GROUP + 1);
 
         assertEquals(List.of(), Watchers.of(Addresses.of(Watchers.SMALL_GROUP)));
         assertEquals(large.subList(0, 3), Watchers.of(large));
-        large.add(NodeAddress.create(NodeRelease.V0_2));
-        assertEquals(List.of(), Watchers.of(large));
     }
 
     /** Returns the number of partners of a member, if the oldest members have been silent for a time. */

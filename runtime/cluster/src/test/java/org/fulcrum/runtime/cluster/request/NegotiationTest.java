@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Proxy;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -65,7 +64,7 @@ class NegotiationTest {
                 }));
     }
 
-    private ReserveAnswer ask(Optional<ProtocolOffer> offer) {
+    private ReserveAnswer ask(ProtocolOffer offer) {
         CompletableFuture<ControlMessage.Answer> answer = new CompletableFuture<>();
         var question = new ControlMessage.ReserveQuestion(1, Samples.request(5), offer);
         target.dispatch(Identity.node("a", "n1"), "", new Request(Caller.runtimeOf("n1"), question), answer::complete);
@@ -80,25 +79,16 @@ class NegotiationTest {
 
     @Test
     void laterReleaseWithCommonProtocolAndUnknownOptionalFlagGetsAPlace() {
-        ReserveAnswer answer = ask(Optional.of(new ProtocolOffer(LATER, MORE_FEATURES, FEATURES)));
+        ReserveAnswer answer = ask(new ProtocolOffer(LATER, MORE_FEATURES, FEATURES));
         assertTrue(answer.reply().accepted());
         assertEquals(1, reservations.get());
-        assertEquals(Optional.of(ProtocolOffer.CURRENT), answer.offer());
-    }
-
-    @Test
-    void release0_1IsRefusedWithBothVersionsInALayoutThatItKnows() {
-        ReserveAnswer answer = ask(Optional.empty());
-        assertRefused(
-                answer,
-                "n1 runs release 0.1 (protocol 2) and " + TARGET + ", so they exchange no programs; upgrade n1");
-        assertEquals(Optional.empty(), answer.offer());
+        assertEquals(ProtocolOffer.CURRENT, answer.offer());
     }
 
     @Test
     void laterReleaseWithoutCommonProtocolIsRefused() {
         assertRefused(
-                ask(Optional.of(new ProtocolOffer(new NodeRelease(9, 1, 200, 201), FEATURES, FEATURES))),
+                ask(new ProtocolOffer(new NodeRelease(9, 1, 200, 201), FEATURES, FEATURES)),
                 "n1 runs release 9.1 (protocols 200 to 201) and " + TARGET
                         + ", so they exchange no programs; upgrade n2");
     }
@@ -106,7 +96,7 @@ class NegotiationTest {
     @Test
     void moveIsRefusedIfTheTargetLacksARequiredFeature() {
         assertRefused(
-                ask(Optional.of(new ProtocolOffer(LATER, MORE_FEATURES, MORE_FEATURES))),
+                ask(new ProtocolOffer(LATER, MORE_FEATURES, MORE_FEATURES)),
                 "n1 runs release " + LATER.describe() + " and " + TARGET
                         + ", but n2 lacks future; install the same release on both nodes");
     }
@@ -116,7 +106,7 @@ class NegotiationTest {
         List<String> features =
                 FEATURES.stream().filter(flag -> !flag.equals("mailboxes")).toList();
         assertRefused(
-                ask(Optional.of(new ProtocolOffer(LATER, features, features))),
+                ask(new ProtocolOffer(LATER, features, features)),
                 TARGET + " and n1 runs release " + LATER.describe()
                         + ", but n1 lacks mailboxes; install the same release on both nodes");
     }

@@ -138,13 +138,13 @@ class NodeRequestsTest {
         return OpenQuestions.timeoutMillis(new ControlMessage.ReserveQuestion(
                 1,
                 new Reservation.Request(r.process(), moveId, r.bytes(), r.uid(), r.cpu(), motive, r.site()),
-                Optional.empty()));
+                ProtocolOffer.CURRENT));
     }
 
     @Test
     void moveToNodeWithoutCommonProtocolIsRefusedWithoutAQuestion() throws Exception {
         try (StreamServer port = port("n2")) {
-            announce(port, NodeRelease.V0_1);
+            announce(port, new NodeRelease(0, 1, 2, 2));
             assertFalse(requests.exchangesProgramsWith("n2"));
             assertEquals(
                     List.of(
@@ -171,11 +171,11 @@ class NodeRequestsTest {
                 var question = assertInstanceOf(
                         ControlMessage.ReserveQuestion.class,
                         codec.decodeRequest(stream.receive()).question());
-                assertEquals(Optional.of(ProtocolOffer.CURRENT), question.offer());
+                assertEquals(ProtocolOffer.CURRENT, question.offer());
                 stream.send(codec.encode(new ControlMessage.ReserveAnswer(
                         question.id(),
                         Reservation.Reply.otherRelease("n2 lacks features"),
-                        Optional.of(new ProtocolOffer(NodeRelease.CURRENT, List.of(), List.of())))));
+                        new ProtocolOffer(NodeRelease.CURRENT, List.of(), List.of()))));
                 assertFalse(reply.get().accepted());
             }
             assertFalse(requests.exchangesProgramsWith("n2"));

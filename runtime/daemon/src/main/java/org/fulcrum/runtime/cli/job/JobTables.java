@@ -181,7 +181,7 @@ final class JobTables {
         Table table = new Table("JOB/GUEST", "TO", ">MEMORY", "COMMAND");
         List<String> notes = new ArrayList<>();
         for (JsonObject job : Tables.objects(plan, "jobs")) {
-            String shownId = Tables.text(job, job.has("shownId") ? "shownId" : "id"); // release 0.2 sends no shown id
+            String shownId = Tables.text(job, "shownId");
             Optional<String> slurmId = Optional.ofNullable(job.get("name"))
                     .filter(JsonElement::isJsonPrimitive)
                     .map(name -> PlainText.of(name.getAsString()).split(" ", 2)[0])

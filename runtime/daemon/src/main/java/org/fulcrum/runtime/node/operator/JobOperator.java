@@ -37,10 +37,6 @@ record JobOperator(SiteJobAccess site) implements Jobs {
     @Override
     public <R> CompletableFuture<R> send(JobOrder<R> order) {
         String leader = order.job().home();
-        if (!site.requests().leadsOrders(leader)) {
-            // Release 0.3 takes only requests for single parts. So this member leads, without a record.
-            return Answers.onNewThread(() -> new OrderLeader(site, parts -> parts.send(site::order)).carryOut(order));
-        }
         JobRequest request = new JobRequest.Lead(order);
         return order instanceof JobOrder.Transfer
                 ? site.order(leader, request).thenApply(order.resultType()::cast)

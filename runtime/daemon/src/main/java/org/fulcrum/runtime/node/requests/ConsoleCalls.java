@@ -47,17 +47,6 @@ final class ConsoleCalls {
             case "job-order" ->
                 operator.jobs()
                         .send(JobOrderCodec.decode(fields.optionalText("order").orElse("")));
-            // Consoles of release 0.3 have one call per kind of order.
-            case "job-explain" -> operator.jobs().explain(job(fields), Destination.parse(fields.text("to")));
-            case "job-migrate" -> operator.jobs().move(job(fields), Destination.parse(fields.text("to")));
-            case "job-hibernate" -> operator.jobs().hibernate(job(fields), fields.flag("nohup"));
-            case "job-resume" ->
-                operator.jobs()
-                        .resume(
-                                job(fields),
-                                Destination.parse(fields.optionalText("to").orElse("best")),
-                                fields.flag("force"));
-            case "job-cancel" -> operator.jobs().cancel(job(fields));
             case "slurm" ->
                 operator.jobs()
                         .slurm(fields.text("node"), fields.optionalText("of").orElse(""));
@@ -66,7 +55,6 @@ final class ConsoleCalls {
             case "reboot" -> operator.reboots().order(rebootOrder(fields));
             case "reboot-cancel" -> operator.reboots().cancel();
             case "job-cancel-resume" -> operator.jobs().cancelResume(fields.text("node"), fields.text("job"));
-            case "job-kill" -> operator.jobs().signal(job(fields), fields.number("signal"));
             case "job-drain-plan" ->
                 operator.jobs().planDrain(fields.text("node"), fields.flag("hibernate"), fields.texts("rebootOrder"));
             case "job-drain" ->
@@ -90,9 +78,6 @@ final class ConsoleCalls {
         return LocalReplies.ok("value", ApiJson.write(LocalReplies.awaitEnd(pending)));
     }
 
-    private static JobKey job(RequestFields fields) throws OperatorException {
-        return new JobKey(fields.text("job"), fields.text("home"), fields.numberOrZero("pid"));
-    }
 
     private static RebootOrder rebootOrder(RequestFields fields) throws OperatorException {
         return NodeReboots.orderIn(fields.optionalText("order").orElse(""));

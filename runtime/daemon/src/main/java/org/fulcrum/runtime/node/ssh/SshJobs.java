@@ -25,43 +25,10 @@ record SshJobs(SshConnection connection) implements Jobs {
     @Override
     public <R> CompletableFuture<R> send(JobOrder<R> order) {
         return connection
-                .call("job-order", Map.of("order", JobOrderCodec.encode(order)), order.resultType())
-                .exceptionallyCompose(failed -> failed.getCause() instanceof OperatorException refused
-                                && refused.code().equals("unknown-verb")
-                        ? sendToRelease03(order)
-                        : CompletableFuture.failedFuture(failed));
+                .call("job-order", Map.of("order", JobOrderCodec.encode(order)), order.resultType());
     }
 
-    /** Release 0.3 has one call per kind of order, for a single part. */
-    private <R> CompletableFuture<R> sendToRelease03(JobOrder<R> order) {
-        return switch (order) {
-            case JobOrder.Explain o when !o.isForAllParts() -> call("job-explain", order, Map.of("to", o.to()));
-            case JobOrder.Migrate o -> call("job-migrate", order, Map.of("to", o.to()));
-            case JobOrder.Hibernate o
-            when !o.isForAllParts() -> call("job-hibernate", order, Map.of("nohup", o.nohup()));
-            case JobOrder.Resume o
-            when !o.isForAllParts() ->
-                call("job-resume", order, Map.of("to", o.to(), "force", o.acceptsChangedFiles()));
-            case JobOrder.Signal o when !o.isForAllParts() -> call("job-kill", order, Map.of("signal", o.signal()));
-            case JobOrder.Cancel o when !o.isForAllParts() -> call("job-cancel", order, Map.of());
-            default ->
-                CompletableFuture.failedFuture(new OperatorException(
-                        "other-release",
-                        "the login node runs a release before 0.4; upgrade it, or use the command line there"));
-        };
-    }
 
-    private <R> CompletableFuture<R> call(String name, JobOrder<R> order, Map<String, Object> options) {
-        Map<String, Object> fields = new HashMap<>(options);
-        fields.putAll(Map.of(
-                "job",
-                order.job().id(),
-                "home",
-                order.job().home(),
-                "pid",
-                order.job().pid()));
-        return connection.call(name, fields, order.resultType());
-    }
 
     @Override
     public CompletableFuture<SlurmOverview> slurm(String asked, String node) {

@@ -65,7 +65,7 @@ record PartCancellation(JobAccess site, JobOrder.Cancel order) {
         try {
             return site.ask(part.home(), JobRequest.forPart(order, part.key())).getAsString();
         } catch (OperatorException refused) {
-            if (!Set.of("not-moving", "other-release").contains(refused.code())) {
+            if (!refused.code().equals("not-moving")) {
                 throw refused;
             }
             return site.cancelMove(part.key());

@@ -70,11 +70,6 @@ public record DaemonSurvey(Supplier<NodeConfig> config, JobMoves moves, Supplier
     /** Asks one node for its survey. */
     public static CompletableFuture<NodeReadiness> askNode(
             SiteJobAccess site, String node, List<String> sharedDirectories) {
-        // An older node would close the connection, with all other questions on it.
-        if (!site.requests().leadsOrders(node)) {
-            return CompletableFuture.failedFuture(
-                    new OperatorException("other-release", "it runs release 0.3 or earlier, which has no survey"));
-        }
         return site.requests()
                 .askAboutJobs(node, new JobRequest.Readiness(sharedDirectories), site.caller())
                 .thenApplyAsync(json -> JobJson.GSON.fromJson(json, NodeReadiness.class), Thread::startVirtualThread);

@@ -61,11 +61,6 @@ public record JobRow(
      */
     public record Member(int pid, int parent, String node, String command) {}
 
-    /** Nodes of release 0.2 report no parts. */
-    public JobRow {
-        parts = Objects.requireNonNullElse(parts, List.of());
-    }
-
     /** The last usable checkpoint of a protected job. */
     public record Checkpoint(String time, long bytes) {}
 

@@ -41,12 +41,11 @@ public record SiteJobs(Membership membership) implements SiteNodes {
 
     private static final int MAX_ASKED_AT_ONCE = 64;
 
-    /** Returns the nodes of the site that know jobs, including this node. */
+    /** Returns the nodes of the site, including this node. */
     public List<MemberTable.Row<NodeReport>> nodes() {
         return membership.clusterState().rows().stream()
                 .filter(row -> !row.report().observer()
-                        && row.report().site().equals(membership.partnerSites().site())
-                        && requests().knowsJobs(row.name()))
+                        && row.report().site().equals(membership.partnerSites().site()))
                 .toList();
     }
 
@@ -55,7 +54,7 @@ public record SiteJobs(Membership membership) implements SiteNodes {
         return membership
                 .controlPlane()
                 .releaseOf(node)
-                .map(NodeRelease.CURRENT::exchangesJobsWith)
+                .map(NodeRelease::isSupported)
                 .orElse(true);
     }
 
@@ -118,7 +117,6 @@ public record SiteJobs(Membership membership) implements SiteNodes {
     public List<String> storingNodes() {
         String self = membership.name();
         return presentNodes()
-                .filter(name -> name.equals(self) || requests().storesJobs(name))
                 .sorted(Comparator.comparing((String name) -> !name.equals(self))
                         .thenComparing(name -> name))
                 .toList();

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.fulcrum.postal.codec.FrameHeader;
-import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.image.Content;
@@ -86,14 +85,6 @@ public final class JobLink implements ImageWriter, ImageReader, AutoCloseable {
             FileCalls.awaitEvents(stream.socket().fd(), -1, 1_000);
         }
         return received(JobMessage.class);
-    }
-
-    /** Returns the first message of a connection. The offer of release 0.2 counts as the greeting of that release. */
-    public JobMessage receiveFirst() throws IOException {
-        stream.receive();
-        return isOffer()
-                ? new JobMessage.Greeting(RecordCodec.firstText(stream.reader()), NodeRelease.V0_2)
-                : received(JobMessage.class);
     }
 
     private boolean isOffer() throws IOException {

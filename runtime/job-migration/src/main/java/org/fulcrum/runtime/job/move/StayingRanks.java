@@ -45,7 +45,7 @@ record StayingRanks(JobContext context, Optional<String> target) {
                 && link.hasCommonProtocol()
                 && context.home()
                         .releaseOf(link.node())
-                        .filter(NodeRelease.CURRENT::exchangesJobsWith)
+                        .filter(NodeRelease::isSupported)
                         .isPresent();
     }
 

@@ -41,7 +41,7 @@ record JobPort(
         }
         try (JobLink link = new JobLink(stream)) {
             try {
-                dispatch(link, link.receiveFirst());
+                dispatch(link, link.receive(JobMessage.class));
             } catch (IOException | RuntimeException | Error e) {
                 LOG.debug("a connection for job moves has ended", e);
                 link.send(new JobMessage.Failed(Failures.describe(e)));

@@ -30,7 +30,7 @@ record TunnelTrials(JobContext context) {
             if (!node.equals(context.self())
                     && context.home()
                             .releaseOf(node)
-                            .filter(NodeRelease.V0_3::isBefore)
+                            .filter(NodeRelease::isSupported)
                             .isPresent()) {
                 try {
                     if (reaches(node)) {

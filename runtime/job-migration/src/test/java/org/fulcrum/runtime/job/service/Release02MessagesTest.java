@@ -84,12 +84,13 @@ class Release02MessagesTest {
     }
 
     @Test
-    void onlyRelease02IsRefusedForItsNumber() {
-        Reason older = JobReleases.blocker("n1", "n2", NodeRelease.V0_2).orElseThrow();
+    void onlyReleasesBefore04AreRefusedForTheirNumbers() {
+        Reason older =
+                JobReleases.blocker("n1", "n2", new NodeRelease(0, 3, 3, 3)).orElseThrow();
 
         assertEquals("other-release", older.code());
         assertTrue(older.text().endsWith("upgrade n2"), older::text);
         assertEquals(Optional.empty(), JobReleases.blocker("n1", "n2", new NodeRelease(1, 0, 3, 3)));
-        assertEquals(Optional.empty(), JobReleases.blocker("n1", "n2", NodeRelease.CURRENT));
+        assertEquals(Optional.empty(), JobReleases.blocker("n1", "n2", NodeRelease.V0_4));
     }
 }

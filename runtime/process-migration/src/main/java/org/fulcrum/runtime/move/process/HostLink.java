@@ -23,7 +23,6 @@ import org.fulcrum.runtime.precopy.Precopy;
 import org.fulcrum.runtime.precopy.PrecopyStatus;
 import org.fulcrum.runtime.precopy.WriteSampler;
 import org.fulcrum.runtime.wire.Frames;
-import org.fulcrum.runtime.wire.HostFrames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.fulcrum.runtime.wire.Wire;
@@ -145,11 +144,6 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
     /** Returns whether this release speaks the protocol of the host. Otherwise, the program can only come home. */
     public boolean hasCommonProtocol() {
         return NodeRelease.CURRENT.speaks(protocol);
-    }
-
-    /** Returns the decoder for the protocol of the host. */
-    public HostFrames frames() {
-        return HostFrames.of(protocol);
     }
 
     /** Sets whether a deputy loop reads the stream. */
@@ -322,7 +316,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
 
     private HomecomingCause homecomingCause(byte[] payload) {
         try {
-            return frames().homecomingCause(new FrameReader(payload));
+            return Wire.homecomingCause(new FrameReader(payload));
         } catch (IOException e) {
             return UNKNOWN_CAUSE;
         }
@@ -370,7 +364,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         send(Frames.STOP, Wire.texts(List.copyOf(missing)));
         try {
             FrameReader image = new FrameReader(await(Frames.IMAGE, STEP_TIMEOUT_MILLIS));
-            CapturedProcess sent = frames().image(image);
+            CapturedProcess sent = ImageCodec.capturedProcess(image);
             return sent.with(HostImage.checked(pid, sent.image(), before, server.isFromOtherSite(stream)));
         } catch (IOException e) {
             throw new MoveFailed("bad-image", node + " sent an unreadable image of the process: " + e.getMessage());

@@ -160,7 +160,7 @@ final class DeputyTarget implements MoveTarget, PrecopyReceiver.Target {
                             adoption.equals(Adoption.NONE) ? unstaged : adoption,
                             away.link().vdso());
             try (FrameStream pages = pagesStream.get(HostLink.STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-                PageRound.Headers headers = () -> away.link().frames().pageRound(pages.socket(), captured.pageRuns());
+                PageRound.Headers headers = () -> PageRound.read(pages.socket());
                 stopped().receive(pages.socket(), headers, progress::bytesDone);
             }
         } catch (IOException | ExecutionException | TimeoutException e) {

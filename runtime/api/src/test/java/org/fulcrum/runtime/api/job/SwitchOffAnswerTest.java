@@ -2,10 +2,7 @@ package org.fulcrum.runtime.api.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.gson.JsonParser;
 import java.util.List;
-import java.util.Optional;
-import org.fulcrum.runtime.member.socket.ApiJson;
 import org.junit.jupiter.api.Test;
 
 class SwitchOffAnswerTest {
@@ -26,13 +23,5 @@ class SwitchOffAnswerTest {
                         NodeNeed.moving("j-a"),
                         new NodeNeed(NodeNeed.Kind.JOB, "j-b", "writes /secret"),
                         ALLOCATION)));
-    }
-
-    @Test
-    void nodeOfRelease02GivesNoAnswer() {
-        assertEquals(
-                Optional.empty(),
-                ApiJson.read(JsonParser.parseString("{jobs: [], obstacles: {}}"), HomeJobs.class)
-                        .switchOff());
     }
 }
