@@ -20,7 +20,7 @@ import javafx.scene.input.KeyCombination;
 import javafx.scene.layout.BorderPane;
 import javafx.scene.layout.StackPane;
 import javafx.util.Duration;
-import org.fulcrum.runtime.api.readiness.SurveyOperator;
+import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.views.activity.ActivityView;
 import org.fulcrum.views.kit.FullTextLayer;
 import org.fulcrum.views.kit.FullTexts;
@@ -55,7 +55,7 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
      * @param clock clock with the zone in which times are shown
      * @param fxThread executor that runs tasks on the JavaFX thread
      */
-    public ConsoleContent(SurveyOperator operator, Clock clock, Executor fxThread, WindowCommands window) {
+    public ConsoleContent(Operator operator, Clock clock, Executor fxThread, WindowCommands window) {
         this.window = window;
         Toasts toasts = new Toasts();
         QuestionLayer questions = new QuestionLayer();

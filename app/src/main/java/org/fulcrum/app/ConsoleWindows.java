@@ -17,7 +17,7 @@ import javafx.scene.Scene;
 import javafx.scene.layout.Region;
 import javafx.scene.text.Font;
 import javafx.stage.Stage;
-import org.fulcrum.runtime.api.readiness.SurveyOperator;
+import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.views.kit.Theme;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +94,7 @@ public final class ConsoleWindows implements AutoCloseable {
     }
 
     /** Shows a cluster in the first window, and in all windows that are opened later. */
-    public void showCluster(SurveyOperator operator, Clock clock, String connection) {
+    public void showCluster(Operator operator, Clock clock, String connection) {
         newContent = () -> {
             ConsoleContent content = new ConsoleContent(
                     operator,

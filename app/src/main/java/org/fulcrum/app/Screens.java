@@ -9,9 +9,9 @@ import javafx.scene.Node;
 import javafx.scene.layout.BorderPane;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.Destination;
+import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Recommendation;
-import org.fulcrum.runtime.api.readiness.SurveyOperator;
 import org.fulcrum.views.decisions.DecisionsController;
 import org.fulcrum.views.decisions.DecisionsView;
 import org.fulcrum.views.decisions.SteadyRecommendations;
@@ -69,7 +69,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     private final Supplier<NodeView> node;
     private final List<Node> layers;
 
-    Screens(SurveyOperator operator, Notice.Board notices, Clock clock, Executor fxThread, Executor background) {
+    Screens(Operator operator, Notice.Board notices, Clock clock, Executor fxThread, Executor background) {
         HomePalette palette = new HomePalette();
         Archive archive = operator.archive();
 

@@ -9,12 +9,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.ClusterSample;
-import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.request.Request;
 
 /** An archive for tests. Answers requests for events at once; the test answers requests for samples. */
 public final class ScriptedArchive implements Archive {
@@ -93,12 +92,12 @@ public final class ScriptedArchive implements Archive {
     }
 
     @Override
-    public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
-        return CompletableFuture.completedFuture(Samples.cluster());
+    public CompletableFuture<Past> pastAt(Instant time) {
+        return CompletableFuture.completedFuture(new Past(Samples.cluster(), List.of()));
     }
 
     @Override
-    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
-        return CompletableFuture.completedFuture(List.of());
+    public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
+        throw new UnsupportedOperationException(request.toString());
     }
 }

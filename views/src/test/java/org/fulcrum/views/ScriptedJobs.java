@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.JobOrder;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
@@ -27,6 +27,9 @@ import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOrder;
+import org.fulcrum.runtime.api.request.Request;
 import org.fulcrum.views.kit.data.ClusterDetails;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 
@@ -140,24 +143,22 @@ public final class ScriptedJobs implements Jobs {
     @Override
     public <R> CompletableFuture<R> send(JobOrder<R> order) {
         String id = order.job().id();
-        return ask(
-                switch (order) {
-                    case JobOrder.Explain o -> "explain " + subject(id, o.isForAllParts()) + " " + o.to();
-                    case JobOrder.Migrate o -> "move " + id + " " + o.to();
-                    case JobOrder.Hibernate o ->
-                        "hibernate " + subject(id, o.isForAllParts()) + (o.nohup() ? " nohup" : "");
-                    case JobOrder.Checkpoint _ -> "checkpoint " + id;
-                    case JobOrder.Resume o ->
-                        "resume " + subject(id, o.isForAllParts()) + " " + o.to()
-                                + (o.acceptsChangedFiles() ? " force" : "");
-                    case JobOrder.Signal o -> "signal " + subject(id, o.isForAllParts()) + " " + o.signal();
-                    case JobOrder.Cancel o -> "cancel " + subject(id, o.isForAllParts());
+        String subject = order.isForAllParts() ? "all of " + id : id;
+        return order.castPending(ask(
+                switch (order.action()) {
+                    case JobAction.Explain a ->
+                        "explain " + subject + " "
+                                + a.to().map(Destination::word).orElse("");
+                    case JobAction.Migrate a -> "move " + id + " " + a.to().word();
+                    case JobAction.Hibernate a ->
+                        "hibernate " + subject + (a.options().nohup() ? " nohup" : "");
+                    case JobAction.Checkpoint _ -> "checkpoint " + id;
+                    case JobAction.Resume a ->
+                        "resume " + subject + " " + a.to().word() + (a.options().acceptsChangedFiles() ? " force" : "");
+                    case JobAction.Signal a -> "signal " + subject + " " + a.signal();
+                    case JobAction.Cancel _ -> "cancel " + subject;
                 },
-                order.resultType());
-    }
-
-    private static String subject(String id, boolean isForAllParts) {
-        return isForAllParts ? "all of " + id : id;
+                (Class<?>) order.resultType()));
     }
 
     @Override
@@ -189,5 +190,10 @@ public final class ScriptedJobs implements Jobs {
     @Override
     public CompletableFuture<SlurmOverview> slurm(String asked, String node) {
         return ask(("slurm " + asked + " " + node).strip(), SlurmOverview.class);
+    }
+
+    @Override
+    public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
+        throw new UnsupportedOperationException(request.toString());
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -25,6 +26,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.reboot.Reboots;
+import org.fulcrum.runtime.api.request.Request;
 
 /** An operator for tests. Records each request. The test decides when and how the request is answered. */
 public final class ScriptedOperator implements Operator {
@@ -130,11 +132,6 @@ public final class ScriptedOperator implements Operator {
     }
 
     @Override
-    public CompletableFuture<ProcessKey> adopt(int pid) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("adopt"));
-    }
-
-    @Override
     public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
         NodeRequest request = new NodeRequest(node, order, reason, new CompletableFuture<>());
         nodeRequests.add(request);
@@ -160,5 +157,10 @@ public final class ScriptedOperator implements Operator {
         SiteRequest request = new SiteRequest(site, order, new CompletableFuture<>());
         siteRequests.add(request);
         return request.answer();
+    }
+
+    @Override
+    public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
+        throw new UnsupportedOperationException(request.toString());
     }
 }

@@ -1,12 +1,14 @@
 package org.fulcrum.views;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.api.reboot.Reboots;
+import org.fulcrum.runtime.api.request.Request;
 
 /** Records the orders about rolling reboots. Answers at once with what a test has set. */
 public final class ScriptedReboots implements Reboots {
@@ -58,5 +60,10 @@ public final class ScriptedReboots implements Reboots {
                 List.of(),
                 p.atOnce());
         return latest();
+    }
+
+    @Override
+    public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
+        throw new UnsupportedOperationException(request.toString());
     }
 }

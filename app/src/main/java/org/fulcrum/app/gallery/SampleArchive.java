@@ -19,11 +19,10 @@ import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.views.kit.data.Formats;
 
 /** An invented past for a generated cluster. */
-final class SampleArchive implements Archive {
+final class SampleArchive {
     private static final int SAMPLES = 360;
     private static final int SAMPLE_SECONDS = 10;
     private static final int MOVES = 40;
@@ -46,8 +45,7 @@ final class SampleArchive implements Archive {
         return 0.75 + 0.2 * Math.cos(age / period) + 0.05 * Math.cos(age / 7);
     }
 
-    @Override
-    public CompletableFuture<List<ClusterSample>> clusterSamples() {
+    CompletableFuture<List<ClusterSample>> clusterSamples() {
         List<NodeSnapshot> nodes =
                 now.nodes().stream().filter(node -> !node.observer()).toList();
         double cpus = nodes.stream().mapToDouble(NodeSnapshot::cpuCount).sum();
@@ -72,8 +70,7 @@ final class SampleArchive implements Archive {
                 .toList());
     }
 
-    @Override
-    public CompletableFuture<List<NodeSample>> nodeSamples(String name) {
+    CompletableFuture<List<NodeSample>> nodeSamples(String name) {
         return CompletableFuture.completedFuture(now.node(name).stream()
                 .flatMap(node -> IntStream.range(0, SAMPLES)
                         .mapToObj(i -> new NodeSample(
@@ -86,8 +83,7 @@ final class SampleArchive implements Archive {
                 .toList());
     }
 
-    @Override
-    public CompletableFuture<EventList> events(Instant since) {
+    CompletableFuture<EventList> events(Instant since) {
         List<ClusterEvent> events = new ArrayList<>();
         for (int i = MOVES; i > 0; i--) {
             ProcessKey key = cluster.key(0, i % 5);
@@ -171,14 +167,9 @@ final class SampleArchive implements Archive {
         return time.atOffset(ZoneOffset.UTC);
     }
 
-    @Override
-    public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
-        return CompletableFuture.completedFuture(
-                cluster.snapshot((int) (Duration.between(now.takenAt(), time).toMillis() / 200)));
-    }
-
-    @Override
-    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
-        return snapshotAt(time).thenApply(past -> new SampleJobs(past, false).all());
+    Archive.Past pastAt(Instant time) {
+        ClusterSnapshot past =
+                cluster.snapshot((int) (Duration.between(now.takenAt(), time).toMillis() / 200));
+        return new Archive.Past(past, new SampleJobs(past, false).all());
     }
 }

@@ -14,9 +14,6 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.JobOrder;
-import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Verdict;
@@ -27,14 +24,13 @@ import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
-import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.api.readiness.JobReadiness;
 import org.fulcrum.runtime.api.readiness.NodeReadiness;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.api.readiness.Prospect;
 
-/** Groups the equal programs of a sample snapshot into jobs of three or four processes. Refuses all orders. */
-final class SampleJobs implements Jobs {
+/** Groups the equal programs of a sample snapshot into jobs of three or four processes. */
+final class SampleJobs {
     private static final int PROCESSES_PER_JOB = 4;
     private static final Map<String, String> NAMES_BY_PROGRAM =
             Map.of("gmx_mpi", "membrane", "python3", "sweep-17", "Rscript", "bootstrap");
@@ -124,8 +120,7 @@ final class SampleJobs implements Jobs {
                 : job;
     }
 
-    @Override
-    public CompletableFuture<HomeJobs> ofNode(String node) {
+    CompletableFuture<HomeJobs> ofNode(String node) {
         return CompletableFuture.completedFuture(new HomeJobs(
                 Stream.concat(
                                 byHome.getOrDefault(node, List.of()).stream(),
@@ -146,9 +141,8 @@ final class SampleJobs implements Jobs {
                 List.of()));
     }
 
-    @Override
-    public CompletableFuture<SlurmOverview> slurm(String asked, String node) {
-        return CompletableFuture.completedFuture(SampleSlurm.overview(snapshot, byHome));
+    SlurmOverview slurm() {
+        return SampleSlurm.overview(snapshot, byHome);
     }
 
     CompletableFuture<NodeReadiness> survey(String node) {
@@ -170,20 +164,11 @@ final class SampleJobs implements Jobs {
         return new JobReadiness(id, job.user(), job.members().size(), 1, false, prospect, prospect, prospect);
     }
 
-    @Override
-    public <R> CompletableFuture<R> send(JobOrder<R> order) {
-        return order instanceof JobOrder.Explain
-                ? CompletableFuture.completedFuture(order.resultType()
-                        .cast(Verdict.of(
-                                        List.of(),
-                                        bytesById.getOrDefault(order.job().id(), 0L),
-                                        180)
-                                .withTotalMillis(6_400)))
-                : SampleOperator.refuse();
+    Verdict verdict(JobKey job) {
+        return Verdict.of(List.of(), bytesById.getOrDefault(job.id(), 0L), 180).withTotalMillis(6_400);
     }
 
-    @Override
-    public CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder) {
+    CompletableFuture<SwitchOffPlan> planDrain(String node) {
         List<SwitchOffPlan.Step> steps = byHome.getOrDefault(node, List.of()).stream()
                 .map(job -> new SwitchOffPlan.Step(
                         job.key().id(),
@@ -202,26 +187,5 @@ final class SampleJobs implements Jobs {
                 .toList();
         return CompletableFuture.completedFuture(
                 new SwitchOffPlan(steps, List.of(), List.of("process 812 of ada: tmux")));
-    }
-
-    @Override
-    public CompletableFuture<SwitchOffState> drainState(String node) {
-        return CompletableFuture.completedFuture(new SwitchOffState(false, List.of(), List.of()));
-    }
-
-    @Override
-    public CompletableFuture<String> cancelResume(String node, String id) {
-        return SampleOperator.refuse();
-    }
-
-    @Override
-    public CompletableFuture<NodeAvailability> drain(
-            String node, String reason, int deadlineSeconds, boolean hibernates) {
-        return SampleOperator.refuse();
-    }
-
-    @Override
-    public CompletableFuture<String> free(String node, String subject) {
-        return SampleOperator.refuse();
     }
 }

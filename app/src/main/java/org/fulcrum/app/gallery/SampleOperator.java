@@ -3,41 +3,40 @@ package org.fulcrum.app.gallery;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.Access;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodePartners;
+import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.PolicySnapshot;
-import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.api.readiness.NodeReadiness;
-import org.fulcrum.runtime.api.readiness.SurveyOperator;
-import org.fulcrum.runtime.api.reboot.Reboots;
+import org.fulcrum.runtime.api.job.SwitchOffState;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOrder;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
+import org.fulcrum.runtime.api.request.Query;
+import org.fulcrum.runtime.api.request.RebootRequest;
+import org.fulcrum.runtime.api.request.Request;
 
 /** Operator that provides sample snapshots. Refuses every order, because the gallery moves nothing. */
-final class SampleOperator implements SurveyOperator {
+final class SampleOperator implements Operator {
     private static final long ESTIMATED_BYTES = 96L << 20;
     private static final Reason SAMPLE_REFUSAL =
             Reason.blocker("sample", "this is the gallery: it shows sample data and moves nothing");
 
     private final List<Consumer<ClusterSnapshot>> listeners = new CopyOnWriteArrayList<>();
-    private final Archive archive;
+    private final SampleArchive archive;
     private final SampleJobs jobs;
     private volatile ClusterSnapshot snapshot;
 
@@ -68,16 +67,6 @@ final class SampleOperator implements SurveyOperator {
         listeners.forEach(listener -> listener.accept(next));
     }
 
-    @Override
-    public Archive archive() {
-        return archive;
-    }
-
-    @Override
-    public CompletableFuture<NodeLoss> dismissLoss(String node) {
-        return refuse();
-    }
-
     /**
      * Returns a clock that is stopped at the time of the snapshot, so that the ages in the sample data do not change.
      */
@@ -97,64 +86,8 @@ final class SampleOperator implements SurveyOperator {
         return () -> listeners.remove(listener);
     }
 
-    @Override
-    public CompletableFuture<Verdict> explain(ProcessKey process, Destination to) {
-        List<Reason> reasons = to.word().equals("n10")
-                ? List.of(Reason.blocker("no-memory", "n10 has 3.6 GiB free; the process holds 4.1 GiB"))
-                : List.of(Reason.note("sample", "sample result of the gallery"));
-        return CompletableFuture.completedFuture(Verdict.of(reasons, ESTIMATED_BYTES, 38.5));
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> move(ProcessKey process, Destination to, MoveOrder order) {
-        return CompletableFuture.completedFuture(new MoveResult.Refused(List.of(SAMPLE_REFUSAL)));
-    }
-
-    @Override
-    public CompletableFuture<String> cancel(ProcessKey process) {
-        return CompletableFuture.failedFuture(new OperatorException("not-moving", "no move is in progress"));
-    }
-
-    @Override
-    public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
-        return refuse();
-    }
-
-    @Override
-    public CompletableFuture<ProcessKey> adopt(int pid) {
-        return refuse();
-    }
-
-    @Override
-    public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
-        return refuse();
-    }
-
-    @Override
-    public CompletableFuture<DrainPlan> drainPlan(String node) {
-        return node.equals("n2")
-                ? CompletableFuture.completedFuture(SampleCluster.plan())
-                : CompletableFuture.completedFuture(new DrainPlan(node, List.of(), List.of(), 0, 0));
-    }
-
-    @Override
-    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
-        return refuse();
-    }
-
-    @Override
-    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
-        return refuse();
-    }
-
-    @Override
-    public CompletableFuture<Access> access() {
-        return CompletableFuture.completedFuture(new Access("grace", "admin"));
-    }
-
     /** Each node accepts all other sites in the order of the snapshot, except that the last node accepts none. */
-    @Override
-    public CompletableFuture<List<NodePartners>> partners() {
+    private CompletableFuture<List<NodePartners>> samplePartners() {
         ClusterSnapshot now = snapshot;
         return CompletableFuture.completedFuture(now.nodes().stream()
                 .map(node -> new NodePartners(
@@ -171,21 +104,45 @@ final class SampleOperator implements SurveyOperator {
     }
 
     @Override
-    public CompletableFuture<NodeReadiness> survey(String node) {
-        return jobs.survey(node);
+    public <R> CompletableFuture<R> send(Optional<String> asked, Request<R> request) {
+        String node = asked.orElse("");
+        return request.castPending(
+                switch (request) {
+                    case ProcessRequest.ExplainProcess r -> done(verdict(r.to()));
+                    case ProcessRequest.MigrateProcess _ -> done(new MoveResult.Refused(List.of(SAMPLE_REFUSAL)));
+                    case ProcessRequest.CancelMove _ ->
+                        CompletableFuture.failedFuture(new OperatorException("not-moving", "no move is in progress"));
+                    case NodeRequest.PlanDrain _ ->
+                        done(
+                                node.equals("n2")
+                                        ? SampleCluster.plan()
+                                        : new DrainPlan(node, List.of(), List.of(), 0, 0));
+                    case NodeRequest.ShowAccess _ -> done(new Access("grace", "admin"));
+                    case JobOrder<R> r when r.action() instanceof JobAction.Explain -> done(jobs.verdict(r.job()));
+                    case JobRequest.Overview _ -> jobs.ofNode(node);
+                    case JobRequest.SurveySlurm _ -> done(jobs.slurm());
+                    case JobRequest.Readiness _ -> jobs.survey(node);
+                    case Query.PlanSwitchOff _ -> jobs.planDrain(node);
+                    case Query.ShowSwitchOff _ -> done(new SwitchOffState(false, List.of(), List.of()));
+                    case RebootRequest.PreviewReboot _ -> done(List.of());
+                    case Query.ProgressAfter(RebootRequest.ShowReboot _) -> done(RebootProgress.NONE);
+                    case Query.AllPartners _ -> samplePartners();
+                    case Query.Events q -> archive.events(q.since());
+                    case Query.NodeSamples q -> archive.nodeSamples(q.node());
+                    case Query.ClusterSamples _ -> archive.clusterSamples();
+                    case Query.PastAt q -> done(archive.pastAt(q.time()));
+                    default -> CompletableFuture.failedFuture(new OperatorException("sample", SAMPLE_REFUSAL.text()));
+                });
     }
 
-    @Override
-    public Jobs jobs() {
-        return jobs;
+    private static CompletableFuture<?> done(Object result) {
+        return CompletableFuture.completedFuture(result);
     }
 
-    @Override
-    public Reboots reboots() {
-        return new SampleReboots();
-    }
-
-    static <T> CompletableFuture<T> refuse() {
-        return CompletableFuture.failedFuture(new OperatorException("sample", SAMPLE_REFUSAL.text()));
+    private static Verdict verdict(Optional<Destination> to) {
+        Reason reason = to.equals(Optional.of(new Destination.Node("n10")))
+                ? Reason.blocker("no-memory", "n10 has 3.6 GiB free; the process holds 4.1 GiB")
+                : Reason.note("sample", "sample result of the gallery");
+        return Verdict.of(List.of(reason), ESTIMATED_BYTES, 38.5);
     }
 }

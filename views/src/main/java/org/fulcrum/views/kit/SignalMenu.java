@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import javafx.scene.control.MenuButton;
 import javafx.scene.control.MenuItem;
-import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;
@@ -40,7 +40,7 @@ public final class SignalMenu extends MenuButton {
 
         private void sendNow(JobEntry job, Jobs jobs, Notice.Board notices, Executor fxThread) {
             Answer.deliver(
-                    jobs.send(new JobOrder.Signal(job.wholeKey(), job.hasParts(), number)),
+                    jobs.send(job.order(new JobAction.Signal(number))),
                     fxThread,
                     count -> notices.show(Notice.of(
                             Notice.Tone.NEUTRAL,

@@ -15,12 +15,12 @@ import javafx.scene.control.TextArea;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
+import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.Ability;
 import org.fulcrum.runtime.api.readiness.ClusterReadiness;
 import org.fulcrum.runtime.api.readiness.JobReadiness;
-import org.fulcrum.runtime.api.readiness.SurveyOperator;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.kit.Screen;
 import org.fulcrum.views.kit.data.Formats;
@@ -47,7 +47,7 @@ public final class ReadinessView extends VBox implements Screen {
     private Optional<ReadinessModel.Result> shown = Optional.empty();
 
     /** Creates the screen. */
-    public ReadinessView(SurveyOperator operator, ZoneId zone, Executor fxThread, Executor background) {
+    public ReadinessView(Operator operator, ZoneId zone, Executor fxThread, Executor background) {
         super(8);
         this.zone = zone;
         model = new ReadinessModel(operator::survey, fxThread, background, this::render);

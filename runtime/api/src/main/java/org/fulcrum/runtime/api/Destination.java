@@ -11,11 +11,15 @@ public sealed interface Destination {
     /** The node with this name. */
     record Node(String name) implements Destination {}
 
-    /** Parses {@code home}, {@code best} or the name of a node. */
+    /** The checkpoint directory. Only a whole job can go there. */
+    record Storage() implements Destination {}
+
+    /** Parses {@code home}, {@code best}, {@link MoveCost#STORAGE} or the name of a node. */
     static Destination parse(String text) {
         return switch (text) {
             case "home" -> new Home();
             case "best" -> new Best();
+            case MoveCost.STORAGE -> new Storage();
             default -> new Node(text);
         };
     }
@@ -25,6 +29,7 @@ public sealed interface Destination {
         return switch (this) {
             case Home h -> "home";
             case Best b -> "best";
+            case Storage _ -> MoveCost.STORAGE;
             case Node n -> n.name();
         };
     }

@@ -2,18 +2,27 @@ package org.fulcrum.runtime.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
+import org.fulcrum.runtime.api.request.DrainOptions;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
+import org.fulcrum.runtime.api.request.JobOrder;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.PartStep;
+import org.fulcrum.runtime.api.request.Query;
+import org.fulcrum.runtime.api.request.RequestSender;
 
 /**
  * Queries and orders for whole jobs of the local site. Implementations are thread-safe. No method blocks, and each
  * future may fail with {@link OperatorException}.
  */
-public interface Jobs {
+public interface Jobs extends RequestSender {
     /** Code of the warning that a job would still need its old home for a terminal or a pipe. */
     String STREAM_CODE = "job-stream";
 
@@ -38,49 +47,45 @@ public interface Jobs {
     }
 
     /** Returns the jobs of one node that the user may see. */
-    CompletableFuture<HomeJobs> ofNode(String node);
+    default CompletableFuture<HomeJobs> ofNode(String node) {
+        return sendTo(node, new JobRequest.Overview());
+    }
 
-    /** Sends an order to its leader. The default methods below are short forms for a single part. */
-    <R> CompletableFuture<R> send(JobOrder<R> order);
+    /** Sends an order to its leader. The next three methods are short forms for a single part. */
+    default <R> CompletableFuture<R> send(JobOrder<R> order) {
+        return sendTo(order.job().home(), order);
+    }
 
-    /** Checks whether a job can get a new home. The node {@link MoveCost#STORAGE} stands for a hibernation. */
+    /** Checks whether a job can get a new home, or can be stored. */
     default CompletableFuture<Verdict> explain(JobKey job, Destination to) {
-        return send(new JobOrder.Explain(job, false, to.word(), false, false, false));
+        return send(new JobOrder<>(job, false, new JobAction.Explain(Optional.of(to), JobOptions.NONE)));
     }
 
     /** Gives a job a new home. */
     default CompletableFuture<MoveResult> move(JobKey job, Destination to) {
-        return send(new JobOrder.Migrate(job, to.word(), false, false, 0, false));
-    }
-
-    /** Stores a job in the checkpoint directory. With {@code nohup}, the job loses the streams of its caller. */
-    default CompletableFuture<MoveResult> hibernate(JobKey job, boolean nohup) {
-        return send(new JobOrder.Hibernate(job, false, nohup, false));
-    }
-
-    /** Lets a stored job continue on a node. A job of Slurm takes only {@link Destination.Best}. */
-    default CompletableFuture<MoveResult> resume(JobKey job, Destination to, boolean acceptsChangedFiles) {
-        return send(new JobOrder.Resume(job, false, to.word(), acceptsChangedFiles, false));
+        return send(new JobOrder<>(job, false, new JobAction.Migrate(to, JobOptions.NONE)));
     }
 
     /** Cancels the move or the handover of a job that has processes, and returns its target. */
     default CompletableFuture<String> cancel(JobKey job) {
-        return send(new JobOrder.Cancel(job, false));
+        return send(new JobOrder<>(job, false, new JobAction.Cancel()));
     }
 
     /** Cancels the resume of a job on a node, and returns the name of that node. */
-    CompletableFuture<String> cancelResume(String node, String id);
-
-    /** Sends a signal to the processes of a job, and returns their number. */
-    default CompletableFuture<Integer> signal(JobKey job, int signal) {
-        return send(new JobOrder.Signal(job, false, signal));
+    default CompletableFuture<String> cancelResume(String node, String id) {
+        return sendTo(node, PartStep.ofStored(id, new JobAction.Cancel()));
     }
 
     /**
      * Returns the preview of {@link #drain}. {@code rebootOrder} has the nodes of a planned rolling reboot, or is
      * empty. Requires the role operator.
      */
-    CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder);
+    default CompletableFuture<SwitchOffPlan> planDrain(String node, boolean hibernates, List<String> rebootOrder) {
+        return sendTo(
+                node,
+                new Query.PlanSwitchOff(
+                        new JobRequest.PlanJobDrain(DrainOptions.hibernating(hibernates), rebootOrder)));
+    }
 
     /**
      * Orders a node to send its guests away, and to give its jobs new homes. Requires the role operator.
@@ -88,10 +93,18 @@ public interface Jobs {
      * @param deadlineSeconds time until the switch-off; 0 for none
      * @param hibernates stores the jobs for which no node has room
      */
-    CompletableFuture<NodeAvailability> drain(String node, String reason, int deadlineSeconds, boolean hibernates);
+    default CompletableFuture<NodeAvailability> drain(
+            String node, String reason, int deadlineSeconds, boolean hibernates) {
+        return sendTo(
+                node,
+                new JobRequest.Drain(
+                        DrainOptions.hibernating(hibernates).withDeadlineSeconds(deadlineSeconds), reason));
+    }
 
     /** Returns the progress of {@link #drain}. Requires the role operator. */
-    CompletableFuture<SwitchOffState> drainState(String node);
+    default CompletableFuture<SwitchOffState> drainState(String node) {
+        return sendTo(node, new Query.ShowSwitchOff());
+    }
 
     /**
      * Frees one job from the terminals and pipes of a node that is being drained. The job's input ends, and its output
@@ -99,7 +112,9 @@ public interface Jobs {
      *
      * @param subject as in {@code NodeNeed}
      */
-    CompletableFuture<String> free(String node, String subject);
+    default CompletableFuture<String> free(String node, String subject) {
+        return sendTo(node, new JobRequest.Free(subject));
+    }
 
     /**
      * Returns Slurm's nodes and jobs. The asked node shares the answers of the controller among all consoles.
@@ -107,5 +122,7 @@ public interface Jobs {
      * @param asked a node of Slurm; all consoles must choose the same one
      * @param node a node whose jobs are wanted completely; empty for all nodes
      */
-    CompletableFuture<SlurmOverview> slurm(String asked, String node);
+    default CompletableFuture<SlurmOverview> slurm(String asked, String node) {
+        return sendTo(asked, new JobRequest.SurveySlurm(node));
+    }
 }

@@ -2,15 +2,23 @@ package org.fulcrum.runtime.api;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.fulcrum.runtime.api.readiness.NodeReadiness;
 import org.fulcrum.runtime.api.reboot.Reboots;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PolicyRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
+import org.fulcrum.runtime.api.request.Query;
+import org.fulcrum.runtime.api.request.RequestSender;
 
 /**
  * Queries and commands for the cluster. The home node of a process carries out the commands for this process.
  * Implementations are thread-safe. Methods that return a future do not block the caller.
  */
-public interface Operator {
+public interface Operator extends RequestSender {
     /** Returns a new snapshot. May wait up to 2.5 s for other members to send their lists of processes. */
     ClusterSnapshot snapshot();
 
@@ -22,14 +30,18 @@ public interface Operator {
     Subscription subscribe(Consumer<ClusterSnapshot> listener);
 
     /** Runs preflight for a move without changing the process. The future may fail with {@link OperatorException}. */
-    CompletableFuture<Verdict> explain(ProcessKey process, Destination to);
+    default CompletableFuture<Verdict> explain(ProcessKey process, Destination to) {
+        return sendTo(process.home(), new ProcessRequest.ExplainProcess(process.pid(), Optional.of(to)));
+    }
 
     /**
      * Moves a process. A refused or failed move is reported as a {@link MoveResult}. The future fails with
      * {@link OperatorException} if the home node cannot be asked, does not know the process, or does not accept the
      * user's order.
      */
-    CompletableFuture<MoveResult> move(ProcessKey process, Destination to, MoveOrder order);
+    default CompletableFuture<MoveResult> move(ProcessKey process, Destination to, MoveOrder order) {
+        return sendTo(process.home(), new ProcessRequest.MigrateProcess(process.pid(), to, order));
+    }
 
     /** Moves a process with the default options: every blocker prevents the move. */
     default CompletableFuture<MoveResult> move(ProcessKey process, Destination to) {
@@ -42,7 +54,9 @@ public interface Operator {
      *
      * @return the target of the cancelled move
      */
-    CompletableFuture<String> cancel(ProcessKey process);
+    default CompletableFuture<String> cancel(ProcessKey process) {
+        return sendTo(process.home(), new ProcessRequest.CancelMove(process.pid()));
+    }
 
     /**
      * Changes what nodes may do with a process. Some changes require the role admin. The future may fail with
@@ -50,22 +64,25 @@ public interface Operator {
      *
      * @return the terms that apply from now on
      */
-    CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change);
-
-    /** Makes a running process of this node a managed process. The future may fail with {@link OperatorException}. */
-    CompletableFuture<ProcessKey> adopt(int pid);
+    default CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
+        return sendTo(process.home(), new ProcessRequest.ChangeTerms(process.pid(), change));
+    }
 
     /**
      * Orders a node to accept no more processes, to send away its processes, or to accept processes again. Requires the
      * role operator. The future may fail with {@link OperatorException}.
      */
-    CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason);
+    default CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
+        return sendTo(node, new NodeRequest.ChangeAvailability(order, reason));
+    }
 
     /**
      * Returns a preview of a drain and moves nothing. Requires the role operator. The future may fail with
      * {@link OperatorException}.
      */
-    CompletableFuture<DrainPlan> drainPlan(String node);
+    default CompletableFuture<DrainPlan> drainPlan(String node) {
+        return sendTo(node, new NodeRequest.PlanDrain());
+    }
 
     /**
      * Changes the policy of the whole cluster. Requires the role admin. The future may fail with
@@ -73,7 +90,9 @@ public interface Operator {
      *
      * @param changes new values by name: {@code automation}, {@code aggressiveness}, and single parameters
      */
-    CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes);
+    default CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
+        return sendToSite(new PolicyRequest.ChangePolicy(changes));
+    }
 
     /**
      * Detaches another site from the local site, or attaches the other site again. The order applies to all nodes of
@@ -82,28 +101,47 @@ public interface Operator {
      * @param site name of the other site, or {@code all}
      * @return the changed policy, which contains the names of the detached sites
      */
-    CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order);
+    default CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
+        return sendToSite(new PolicyRequest.OrderSite(site, order));
+    }
 
     /**
      * Removes the death of a node, or a node that is off, from the snapshots of all members. Requires the role
      * operator. The future may fail with {@link OperatorException}.
      */
-    CompletableFuture<NodeLoss> dismissLoss(String node);
+    default CompletableFuture<NodeLoss> dismissLoss(String node) {
+        return sendToSite(new NodeRequest.DismissLoss(node));
+    }
 
     /** Returns the name and the role that nodes give the user. The future may fail with {@link OperatorException}. */
-    CompletableFuture<Access> access();
+    default CompletableFuture<Access> access() {
+        return sendToSite(new NodeRequest.ShowAccess());
+    }
 
     /** Returns whose guests the nodes accept. Leaves out nodes that give no answer. */
-    CompletableFuture<List<NodePartners>> partners();
+    default CompletableFuture<List<NodePartners>> partners() {
+        return sendToSite(new Query.AllPartners());
+    }
+
+    /** Surveys the running jobs of one node, as {@code fulcrum survey} does. Requires the role operator. */
+    default CompletableFuture<NodeReadiness> survey(String node) {
+        return sendTo(node, new JobRequest.Readiness(List.of()));
+    }
 
     /** Returns the queries and orders for whole jobs. */
-    Jobs jobs();
+    default Jobs jobs() {
+        return this::send;
+    }
 
     /** Returns the queries and orders for rolling reboots. */
-    Reboots reboots();
+    default Reboots reboots() {
+        return this::send;
+    }
 
     /** Returns the past of the local site. */
-    Archive archive();
+    default Archive archive() {
+        return this::send;
+    }
 
     /** An active subscription to snapshots. */
     interface Subscription extends AutoCloseable {

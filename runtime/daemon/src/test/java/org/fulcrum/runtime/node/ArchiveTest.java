@@ -174,13 +174,15 @@ class ArchiveTest {
                 assertEquals(List.of(), archive.nodeSamples("n").get());
                 Await.until(
                         "a snapshot has the program",
-                        () -> archive.snapshotAt(Instant.now())
+                        () -> archive.pastAt(Instant.now())
+                                .thenApply(Archive.Past::snapshot)
                                 .join()
                                 .process(new ProcessKey("n1", 100))
                                 .isPresent());
                 assertTrue(assertThrows(
                                 ExecutionException.class,
-                                () -> archive.snapshotAt(adopted.minusSeconds(3600))
+                                () -> archive.pastAt(adopted.minusSeconds(3600))
+                                        .thenApply(Archive.Past::snapshot)
                                         .get())
                         .toString()
                         .contains("OperatorException: nothing is stored about"));

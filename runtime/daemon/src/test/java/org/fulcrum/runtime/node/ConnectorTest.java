@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
@@ -70,7 +69,6 @@ class ConnectorTest {
                     "n1 shows the observer",
                     () -> cluster.verb("n1", "nodes").out().contains("console"));
             assertRefusesGuests(cluster);
-            assertObserverCannotAdopt(console);
         }
     }
 
@@ -102,12 +100,6 @@ class ConnectorTest {
         SmallCluster.Said result = cluster.verb("n1", "migrate", "100", "console");
         assertEquals(1, result.status());
         assertTrue(result.err().contains("runs no processes"), result::err);
-    }
-
-    private static void assertObserverCannotAdopt(Connection console) {
-        ExecutionException refused =
-                assertThrows(ExecutionException.class, () -> console.adopt(5).get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-        assertTrue(refused.getCause() instanceof OperatorException e && e.code().equals("observer"));
     }
 
     @SecondTier

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
@@ -34,6 +34,8 @@ import org.fulcrum.runtime.api.connection.ConsoleKey;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOrder;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.node.ssh.SshConnection;
 import org.fulcrum.runtime.security.Role;
@@ -135,7 +137,8 @@ class ConsoleRolesTest {
             case "explain" -> console.explain(process(words[1]), new Destination.Node("n2"));
             case "migrate" -> console.move(process(words[1]), new Destination.Home());
             case "class" -> console.changeTerms(process(words[1]), ProcessTerms.Change.NOT_AUTOMATIC);
-            case "signal" -> console.jobs().send(new JobOrder.Signal(new JobKey("j-none", "n2", 0), true, 0));
+            case "signal" ->
+                console.jobs().send(new JobOrder<>(new JobKey("j-none", "n2", 0), true, new JobAction.Signal(0)));
             case "plan" -> console.drainPlan("n2");
             case "dismiss" -> console.dismissLoss("n2");
             case "policy" -> console.changePolicy(Map.of("aggressiveness", "2"));
@@ -169,7 +172,8 @@ class ConsoleRolesTest {
     /** Waits until the history has a process, and returns its command. */
     private static String storedCommand(Operator console, String whose) {
         Supplier<Optional<String>> stored = () -> console.archive()
-                .snapshotAt(Instant.now())
+                .pastAt(Instant.now())
+                .thenApply(Archive.Past::snapshot)
                 .handle((snapshot, none) -> none == null
                         ? snapshot.process(process(whose)).map(ProcessSnapshot::command)
                         : Optional.<String>empty())

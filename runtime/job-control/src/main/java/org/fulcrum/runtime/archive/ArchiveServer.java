@@ -9,7 +9,7 @@ import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.Request;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.security.Caller;
 
@@ -105,21 +105,19 @@ final class ArchiveServer implements ArchiveRequests {
     }
 
     @Override
-    public ControlMessage.ArchiveAnswer dismiss(ControlMessage.DismissQuestion question, Caller caller)
-            throws OperatorException {
+    public ControlMessage.ArchiveAnswer dismiss(long questionId, String node) throws OperatorException {
         Loss loss = archive.losses().shown().stream()
-                .filter(shown -> shown.node().equals(question.node()))
+                .filter(shown -> shown.node().equals(node))
                 .findFirst()
                 .orElseThrow(() -> new OperatorException(
                         "unknown-loss",
-                        "no death of a node named " + question.node()
-                                + " is known; somebody may have dismissed it already"));
+                        "no death of a node named " + node + " is known; somebody may have dismissed it already"));
         archive.publish(List.of(loss.asDismissed()));
-        return new ControlMessage.ArchiveAnswer(question.id(), 0, NodeArchive.pack(List.of(), List.of(loss)));
+        return new ControlMessage.ArchiveAnswer(questionId, 0, NodeArchive.pack(List.of(), List.of(loss)));
     }
 
     @Override
-    public void requestEnded(Request request, ControlMessage.Answer answer) {
+    public void requestEnded(Envelope request, ControlMessage.Answer answer) {
         archive.requestEnded(request, answer);
     }
 }

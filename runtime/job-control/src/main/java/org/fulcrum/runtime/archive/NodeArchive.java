@@ -15,9 +15,9 @@ import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.member.membership.Membership;
@@ -211,7 +211,7 @@ public final class NodeArchive implements AutoCloseable {
                 .findFirst();
     }
 
-    void requestEnded(Request request, ControlMessage.Answer answer) {
+    void requestEnded(Envelope request, ControlMessage.Answer answer) {
         long now = System.currentTimeMillis();
         if (!(request.question() instanceof ControlMessage.NodeQuestion
                 || request.question() instanceof ControlMessage.ArchiveQuestion)) {

@@ -17,12 +17,14 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PolicyRequest;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
-import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.process.ProcessStatus;
@@ -116,15 +118,18 @@ final class OwnEvents {
     }
 
     /** Records orders for this node, for the policy and for sites. Ignores other requests. */
-    void requestEnded(Request request, ControlMessage.Answer answer, long nowMillis) {
+    void requestEnded(Envelope request, ControlMessage.Answer answer, long nowMillis) {
         Optional<String> refusal = answer instanceof ControlMessage.ErrorAnswer error
                 ? Optional.of(": " + error.text())
                 : Optional.empty();
         ClusterEvent.Result result = refusal.isPresent() ? ClusterEvent.Result.REFUSED : ClusterEvent.Result.DONE;
         String end = refusal.orElse("");
         String asker = request.caller().toString();
-        switch (request.question()) {
-            case ControlMessage.AvailabilityQuestion q ->
+        if (!(request.question() instanceof ControlMessage.RequestQuestion question)) {
+            return;
+        }
+        switch (question.request()) {
+            case NodeRequest.ChangeAvailability q ->
                 sink.accept(event(
                                 nowMillis,
                                 ClusterEvent.Kind.DRAIN,
@@ -132,8 +137,7 @@ final class OwnEvents {
                                 result,
                                 Action.of(q.order()).word() + " " + self + end)
                         .orderedBy(asker, false, q.reason()));
-            case ControlMessage.JobControlQuestion q
-            when q.request() instanceof JobRequest.Drain drain ->
+            case JobRequest.Drain drain ->
                 sink.accept(event(
                                 nowMillis,
                                 ClusterEvent.Kind.DRAIN,
@@ -142,13 +146,13 @@ final class OwnEvents {
                                 "drain " + self + " --jobs" + (drain.options().hibernates() ? " --hibernate" : "")
                                         + end)
                         .orderedBy(asker, false, drain.reason()));
-            case ControlMessage.PolicyQuestion q -> {
+            case PolicyRequest.ChangePolicy q -> {
                 String changes =
                         q.changes().entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
                 sink.accept(event(nowMillis, ClusterEvent.Kind.POLICY, "", result, "set " + changes + end)
                         .orderedBy(asker, false, ""));
             }
-            case ControlMessage.ForbidQuestion q ->
+            case PolicyRequest.Forbid q ->
                 sink.accept(event(
                                 nowMillis,
                                 ClusterEvent.Kind.POLICY,
@@ -156,7 +160,7 @@ final class OwnEvents {
                                 result,
                                 (q.forbidden() ? "forbid " : "allow ") + q.name() + end)
                         .orderedBy(asker, false, ""));
-            case ControlMessage.SiteQuestion q ->
+            case PolicyRequest.OrderSite q ->
                 sink.accept(event(
                                 nowMillis,
                                 ClusterEvent.Kind.SITE,
@@ -165,7 +169,7 @@ final class OwnEvents {
                                 q.order().name().toLowerCase(Locale.ROOT) + " " + q.site() + end)
                         .about(null, q.site())
                         .orderedBy(asker, false, ""));
-            case ControlMessage.DismissQuestion q -> {
+            case NodeRequest.DismissLoss q -> {
                 if (refusal.isEmpty()) {
                     sink.accept(event(
                                     nowMillis,

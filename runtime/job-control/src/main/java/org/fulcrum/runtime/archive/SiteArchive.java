@@ -20,7 +20,7 @@ import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.request.Answers;
@@ -29,7 +29,7 @@ import org.fulcrum.runtime.member.membership.Membership;
 import org.fulcrum.runtime.member.membership.Visibility;
 
 /** Reads the archives of the nodes for one user, and merges their answers. Thread-safe. */
-public final class SiteArchive implements Archive {
+public final class SiteArchive {
 
     /** Code of the error for a time of which no node has a snapshot. */
     static final String NO_HISTORY = "no-history";
@@ -54,7 +54,7 @@ public final class SiteArchive implements Archive {
         this.view = view;
     }
 
-    @Override
+    /** Answers {@link Archive#events}. */
     public CompletableFuture<EventList> events(Instant since) {
         return async(site -> {
             boolean small = site.nodes().count() <= SiteView.SMALL_SITE;
@@ -75,12 +75,12 @@ public final class SiteArchive implements Archive {
         });
     }
 
-    @Override
+    /** Answers {@link Archive#nodeSamples}. */
     public CompletableFuture<List<NodeSample>> nodeSamples(String node) {
         return samples(new Query(ArchiveRequests.Part.NODE_SAMPLES, 0, node), SampleLog::nodeSample);
     }
 
-    @Override
+    /** Answers {@link Archive#clusterSamples}. */
     public CompletableFuture<List<ClusterSample>> clusterSamples() {
         return samples(new Query(ArchiveRequests.Part.CLUSTER_SAMPLES, 0, ""), SampleLog::clusterSample);
     }
@@ -95,21 +95,11 @@ public final class SiteArchive implements Archive {
                         .toList());
     }
 
-    @Override
-    public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
-        return storedAt(time).thenApply(this::toSnapshot);
-    }
-
-    @Override
-    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
-        return pastAt(time).thenApply(Past::jobs);
-    }
-
-    @Override
-    public CompletableFuture<Past> pastAt(Instant time) {
+    /** Answers {@link Archive#pastAt}. */
+    public CompletableFuture<Archive.Past> pastAt(Instant time) {
         return storedAt(time).thenApply(stored -> {
             ClusterSnapshot snapshot = toSnapshot(stored);
-            return new Past(
+            return new Archive.Past(
                     snapshot,
                     stored.rosters().stream()
                             .flatMap(roster -> roster.visibleTo(view).jobsIn(snapshot))
@@ -124,7 +114,7 @@ public final class SiteArchive implements Archive {
     private CompletableFuture<StoredSnapshot> storedAt(Instant time) {
         return async(site -> {
             Instant wanted = Instant.ofEpochMilli(millis(time));
-            String cause = "nodes store the last " + SNAPSHOT_AGE.toHours() + " h, but only while they run";
+            String cause = "nodes store the last " + Archive.SNAPSHOT_AGE.toHours() + " h, but only while they run";
             for (String node : recentArchivists(site)) {
                 try {
                     return ask(
@@ -142,11 +132,11 @@ public final class SiteArchive implements Archive {
     }
 
     /** Dismisses the death of a node for all members. {@code known} are the losses of this member. */
-    public CompletableFuture<NodeLoss> dismiss(String node, LossSource known) {
+    public CompletableFuture<NodeLoss> dismiss(NodeRequest.DismissLoss request, LossSource known) {
         return async(site -> {
             String asked = site.nearestArchive().orElseThrow(SiteArchive::noNode);
-            String packed = await(asked, id -> new ControlMessage.DismissQuestion(id, node))
-                    .page();
+            String packed =
+                    Answers.await(membership.controlPlane().requests().dismissLoss(asked, request, view.reader()));
             Loss loss = unpack(asked, packed, NodeArchive.News.class).losses().getFirst();
             known.dismissed(loss);
             membership.clusterState().markChanged();

@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
+import org.fulcrum.runtime.api.request.PartStep;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
@@ -91,7 +94,7 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
         if (starting.isEmpty()) {
             return resumeHere(
                     entry,
-                    new JobRequest.Resume(id, ports.self(), acceptsChangedFiles, false),
+                    JobOptions.NONE.withChangedFilesAccepted(acceptsChangedFiles),
                     runtime,
                     _ -> nodes.stream().skip(1).map(List::of).toList());
         }
@@ -102,8 +105,8 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
         return result;
     }
 
-    MoveResult resumeHere(StoreEntry entry, JobRequest.Resume request, Caller caller) throws OperatorException {
-        return resumeHere(entry, request, caller, this::placeParts);
+    MoveResult resumeHere(StoreEntry entry, JobOptions options, Caller caller) throws OperatorException {
+        return resumeHere(entry, options, caller, this::placeParts);
     }
 
     private List<List<String>> placeParts(StoredJob label) {
@@ -123,10 +126,7 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
     }
 
     private MoveResult resumeHere(
-            StoreEntry entry,
-            JobRequest.Resume request,
-            Caller caller,
-            Function<StoredJob, List<List<String>>> partNodes)
+            StoreEntry entry, JobOptions options, Caller caller, Function<StoredJob, List<List<String>>> partNodes)
             throws OperatorException {
         // The lease does not know a directory that somebody has restored from a copy.
         long epoch = entry.label().map(label -> label.job().epoch()).orElse(Long.MAX_VALUE);
@@ -142,8 +142,8 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
                 .resume(
                         entry,
                         new JobStorage.ResumeOptions(
-                                request.acceptsChangedFiles(),
-                                request.allowsCpuMismatch(),
+                                options.acceptsChangedFiles(),
+                                options.allowsCpuMismatch(),
                                 isAutomatic ? MoveCause.DRAIN : MoveCause.ORDER,
                                 entry.label()
                                         .filter(label -> !label.parts().isEmpty())
@@ -156,14 +156,14 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
     }
 
     /** Asks the best nodes one after the other, as long as the refusals depend on the node. */
-    MoveResult resumeOnBest(StoreEntry entry, JobRequest.Resume request, Caller caller, Predicate<String> isAllowed)
+    MoveResult resumeOnBest(StoreEntry entry, JobOptions options, Caller caller, Predicate<String> isAllowed)
             throws OperatorException {
         JobSize size = new JobSize(entry.label().map(StoredJob::memoryBytes).orElse(0L), 1, 0);
         return targets.<MoveResult>search(
                         entry.jobId(),
                         size,
                         isAllowed,
-                        node -> ask(node, request, caller),
+                        node -> ask(node, entry.jobId(), options, caller),
                         MoveResult::succeeded,
                         (result, _) -> result instanceof MoveResult.Refused(List<Reason> reasons)
                                 && JobMover.dependOnTarget(reasons))
@@ -171,13 +171,9 @@ record ImageSteps(JobPorts ports, JobTargets targets, JobEvents events) implemen
                         Reason.blocker("no-node", "no node of this site accepts jobs now; see `fulcrum nodes`"))));
     }
 
-    MoveResult ask(String node, JobRequest.Resume request, Caller caller) throws OperatorException {
+    MoveResult ask(String node, String id, JobOptions options, Caller caller) throws OperatorException {
         return Answers.await(ports.site()
-                .order(
-                        node,
-                        new JobRequest.Resume(
-                                request.job(), node, request.acceptsChangedFiles(), request.allowsCpuMismatch()),
-                        caller));
+                .order(node, PartStep.ofStored(id, new JobAction.Resume(new Destination.Node(node), options)), caller));
     }
 
     @Override

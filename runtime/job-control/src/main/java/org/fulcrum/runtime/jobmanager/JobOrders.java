@@ -2,6 +2,7 @@ package org.fulcrum.runtime.jobmanager;
 
 import java.util.Comparator;
 import java.util.Optional;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
@@ -9,7 +10,9 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
+import org.fulcrum.runtime.api.request.PartStep;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.container.ApptainerProcesses;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -26,15 +29,13 @@ import org.fulcrum.runtime.security.Role;
 record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mover, JobEvents events, SiteJobs site) {
     private static final int MAX_SIGNAL = 64;
 
-    Verdict explain(JobRequest.Move move, Caller caller) throws OperatorException {
-        Job job = movableJob(move.job(), move.pid(), caller);
-        JobMoves.Options options = options(move, 0);
-        if (move.to().isEmpty()
-                || move.to().equals(Job.STORAGE)
-                || !target(move).equals(JobMover.BEST)) {
-            return mover.transports()
-                    .apply(job)
-                    .explain(job, Optional.of(move.to()).filter(to -> !to.isEmpty()), options);
+    Verdict explain(Job job, JobAction.Explain action) throws OperatorException {
+        JobMoves.Options options = options(action.options());
+        Optional<Destination> to = action.to();
+        if (to.isEmpty()
+                || to.get() instanceof Destination.Storage
+                || !target(job, to.get()).equals(JobMover.BEST)) {
+            return mover.transports().apply(job).explain(job, to.map(Destination::word), options);
         }
         JobMover.Preview best = mover.explainBest(job, options, mover.targets().preview());
         return best.verdict().possible()
@@ -42,28 +43,29 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
                 : best.verdict();
     }
 
-    MoveResult migrate(JobRequest.Move move, int pauseMillis, Caller caller) throws OperatorException {
-        Job job = movableJob(move.job(), move.pid(), caller);
+    MoveResult migrate(Job job, JobAction.Migrate action, Caller caller) throws OperatorException {
         return mover.move(new JobMover.Order(
-                job, target(move), options(move, pauseMillis), caller.toString(), JobMover.Origin.PERSON, ""));
+                job,
+                target(job, action.to()),
+                options(action.options()),
+                caller.toString(),
+                JobMover.Origin.PERSON,
+                ""));
     }
 
-    MoveResult hibernate(JobRequest.Hibernate request, Caller caller) throws OperatorException {
-        Job job = movableJob(request.job(), request.pid(), caller);
-        JobMoves.Options options = new JobMoves.Options(request.nohup(), false, MoveTiming.DEFAULT, MoveCause.ORDER)
-                .withResets(request.resetsConnections());
-        return mover.move(new JobMover.Order(job, Job.STORAGE, options, caller.toString(), JobMover.Origin.PERSON, ""));
+    MoveResult hibernate(Job job, JobAction.Hibernate action, Caller caller) throws OperatorException {
+        return mover.move(new JobMover.Order(
+                job, Job.STORAGE, options(action.options()), caller.toString(), JobMover.Origin.PERSON, ""));
     }
 
     /**
      * Signals each member that the job's user could signal; for an administrator, all members. Returns their number.
      */
-    int kill(JobRequest.Kill request, Caller caller) throws OperatorException {
-        Job job = controlledJob(request.job(), request.pid(), caller);
-        if (request.signal() < 0 || request.signal() > MAX_SIGNAL) {
-            throw new OperatorException("bad-request", "there is no signal " + request.signal());
+    int kill(Job job, int signal, Caller caller) throws OperatorException {
+        if (signal < 0 || signal > MAX_SIGNAL) {
+            throw new OperatorException("bad-request", "there is no signal " + signal);
         }
-        Optional<Integer> duringCopy = moves.beforeFreeze(job, () -> signal(job, request.signal(), caller));
+        Optional<Integer> duringCopy = moves.beforeFreeze(job, () -> signal(job, signal, caller));
         if (duringCopy.isPresent()) {
             return duringCopy.get();
         }
@@ -76,7 +78,7 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
             throw new OperatorException(Jobs.BUSY_CODE, "job " + job.label() + " is moving; try again later");
         }
         try {
-            return signal(job, request.signal(), caller);
+            return signal(job, signal, caller);
         } finally {
             controller.release(job.id(), JobOperation.ORDER);
         }
@@ -95,11 +97,6 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return count;
     }
 
-    /** Returns a running job that the caller controls. */
-    Job controlledJob(JobRequest.CancelHandover request, Caller caller) throws OperatorException {
-        return controlledJob(request.job(), request.pid(), caller);
-    }
-
     /** Resumes or discards the frozen copy of a job, and returns the name of this node. */
     String resolve(String id, boolean resumes, Caller caller) throws OperatorException {
         Optional<JobMoves.OpenMove> move = openMove(id);
@@ -114,11 +111,13 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
                 .findFirst();
     }
 
-    private Job controlledJob(String id, int firstPid, Caller caller) throws OperatorException {
+    /** Returns a running job that the caller controls. */
+    Job controlledJob(PartStep<?> part, Caller caller) throws OperatorException {
+        String id = part.job();
         Job job = registry.entry(id)
                 .filter(JobEntry::isRunning)
                 .map(JobEntry::job)
-                .filter(found -> found.firstPid() == firstPid)
+                .filter(found -> found.firstPid() == part.pid())
                 .orElseThrow(() ->
                         new OperatorException(Jobs.BUSY_CODE, "job " + id + " has just moved or ended; try again"));
         caller.requireControlOf(new ProcessKey(self, job.firstPid()), job.uid());
@@ -126,8 +125,8 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
     }
 
     /** Returns a running job that the caller may stop and read. */
-    Job movableJob(String id, int firstPid, Caller caller) throws OperatorException {
-        Job job = controlledJob(id, firstPid, caller);
+    Job movableJob(PartStep<?> part, Caller caller) throws OperatorException {
+        Job job = controlledJob(part, caller);
         if (caller.role() != Role.ADMIN
                 && registry.members(job).stream()
                         .anyMatch(
@@ -139,10 +138,10 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return job;
     }
 
-    private String target(JobRequest.Move request) throws OperatorException {
-        String to = request.to();
-        if (to.equals(self) || to.equals("home")) {
-            throw new OperatorException("there-already", self + " is already the home of job " + request.job());
+    private String target(Job job, Destination destination) throws OperatorException {
+        String to = destination.word();
+        if (to.equals(self) || destination instanceof Destination.Home) {
+            throw new OperatorException("there-already", self + " is already the home of job " + job.id());
         }
         if (!to.equals(JobMover.BEST) && !site.contains(to)) {
             throw new OperatorException("unknown-node", to + " is no node of this site; see `fulcrum nodes`");
@@ -150,9 +149,12 @@ record JobOrders(String self, JobRegistry registry, JobMoves moves, JobMover mov
         return to;
     }
 
-    private static JobMoves.Options options(JobRequest.Move request, int pauseMillis) {
+    private static JobMoves.Options options(JobOptions options) {
         return new JobMoves.Options(
-                        request.nohup(), request.allowsCpuMismatch(), MoveTiming.ofPause(pauseMillis), MoveCause.ORDER)
-                .withResets(request.resetsConnections());
+                        options.nohup(),
+                        options.allowsCpuMismatch(),
+                        MoveTiming.ofPause(options.pauseMillis()),
+                        MoveCause.ORDER)
+                .withResets(options.resetsConnections());
     }
 }

@@ -6,13 +6,17 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
-import org.fulcrum.runtime.api.JobOrder;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.HomeJobs;
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.DrainOptions;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOrder;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.JsonText;
+import org.fulcrum.runtime.api.request.PartStep;
+import org.fulcrum.runtime.api.request.RebootRequest;
+import org.fulcrum.runtime.cluster.request.JobRequestHandler;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.jobmanager.order.JobAccess;
 import org.fulcrum.runtime.jobmanager.order.OrderLeader;
@@ -21,7 +25,6 @@ import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
 import org.fulcrum.runtime.member.membership.Visibility;
-import org.fulcrum.runtime.member.socket.ApiJson;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
@@ -43,14 +46,12 @@ record JobRequests(
         SlurmJobs slurm,
         DaemonSurvey survey,
         IntFunction<String> userNames)
-        implements JobRequest.Handler {
+        implements JobRequestHandler {
 
     @Override
-    public ControlMessage.Answer answer(ControlMessage.JobControlQuestion question, Caller caller)
-            throws OperatorException {
+    public Object answer(JobRequest<?> request, Caller caller) throws OperatorException {
         // A platform thread, because moves trace processes and block in system calls.
-        FutureTask<ControlMessage.Answer> task =
-                new FutureTask<>(() -> carryOut(question.id(), question.request(), caller));
+        FutureTask<Object> task = new FutureTask<>(() -> carryOut(request, caller));
         Thread.ofPlatform().daemon().name("job request").start(task);
         try {
             return task.get();
@@ -65,72 +66,78 @@ record JobRequests(
         }
     }
 
-    private ControlMessage.Answer carryOut(long id, JobRequest request, Caller caller) throws OperatorException {
+    private Object carryOut(JobRequest<?> request, Caller caller) throws OperatorException {
         return switch (request) {
-            case JobRequest.Lead r -> lead(id, r.order(), caller);
-            case JobRequest.ListJobs r -> json(id, listing.rows(r.job(), viewOf(caller)));
+            case JobOrder<?> r -> lead(r, caller);
+            case PartStep<?> r -> step(r, caller);
+            case RebootRequest<?> r -> parts.reboots().answer(r, caller, forReboot());
+            case JobRequest.ListJobs r -> JobJson.text(listing.rows(r.job(), viewOf(caller)));
+            case JobRequest.ListStored r -> JobJson.text(stored.rows(r.job(), viewOf(caller)));
             case JobRequest.Overview _ ->
-                forConsole(
-                        id,
-                        overview.of(
-                                viewOf(caller),
-                                new JobOverview.Storage(
-                                        stored.rowsOf(storeWatch.forConsoles(), viewOf(caller)),
-                                        storeWatch.restartsFor(viewOf(caller)),
-                                        stored.slurm()::handleOf),
-                                traits(),
-                                drain::switchOffAnswer));
-            case JobRequest.SurveySlurm r -> forConsole(id, parts.slurm().overview(viewOf(caller), r.node()));
-            case JobRequest.Free r -> json(id, drain.free(r.subject()));
-            case JobRequest.Readiness r -> json(id, survey.ofNode(r.sharedDirectories()));
-            case JobRequest.Identify r -> json(id, identify(r.pid()));
-            case JobRequest.Explain r -> json(id, orders.explain(r.move(), caller));
-            case JobRequest.Migrate r ->
-                new ControlMessage.MoveEnded(id, orders.migrate(r.move(), r.pauseMillis(), caller));
-            case JobRequest.Kill r -> json(id, orders.kill(r, caller));
+                overview.of(
+                        viewOf(caller),
+                        new JobOverview.Storage(
+                                stored.rowsOf(storeWatch.forConsoles(), viewOf(caller)),
+                                storeWatch.restartsFor(viewOf(caller)),
+                                stored.slurm()::handleOf),
+                        traits(),
+                        drain::switchOffAnswer);
+            case JobRequest.SurveySlurm r -> parts.slurm().overview(viewOf(caller), r.node());
+            case JobRequest.Free r -> drain.free(r.subject());
+            case JobRequest.Readiness r -> survey.ofNode(r.sharedDirectories());
+            case JobRequest.Identify r -> identify(r.pid());
             case JobRequest.Resolve r ->
-                json(
-                        id,
-                        orders.openMove(r.job()).isPresent() || parts.store().isEmpty()
-                                ? orders.resolve(r.job(), r.resumes(), caller)
-                                : stored.resolve(r, caller));
+                orders.openMove(r.job()).isPresent() || parts.store().isEmpty()
+                        ? orders.resolve(r.job(), r.resumes(), caller)
+                        : stored.resolve(r, caller);
             case JobRequest.Drain r -> {
                 NodeAvailability availability = drain.order(drainOrder(r.options()), r.reason(), caller.toString());
                 parts.membership().reportNow();
                 if (r.options().onlyCloses()) { // the next order may already need the drain in Slurm
                     parts.slurm().watch().awaitRefresh();
                 }
-                yield new ControlMessage.AvailabilityAnswer(id, availability);
+                yield availability;
             }
-            case JobRequest.DrainPlan r -> json(id, drain.plan(drainOrder(r.options()), r.rebootOrder(), forReboot()));
-            case JobRequest.DrainState _ -> json(id, drainState());
+            case JobRequest.PlanJobDrain r ->
+                JobJson.text(drain.plan(drainOrder(r.options()), r.rebootOrder(), forReboot()));
+            case JobRequest.DrainState _ -> JobJson.text(drainState());
             case JobRequest.SlurmLimits r ->
-                new ControlMessage.JobControlAnswer(id, parts.slurm().receiveLimits(caller.node(), r.json()));
-            case JobRequest.Unmanaged _ -> json(id, drain.unmanaged(userNames));
-            case JobRequest.Hibernate r -> new ControlMessage.MoveEnded(id, orders.hibernate(r, caller));
-            case JobRequest.Checkpoint r ->
-                new ControlMessage.MoveEnded(id, protection.checkpoint(orders.movableJob(r.job(), r.pid(), caller)));
-            case JobRequest.ListStored r -> json(id, stored.rows(r.job(), viewOf(caller)));
-            case JobRequest.Resume r -> new ControlMessage.MoveEnded(id, stored.resume(r, caller));
-            case JobRequest.CancelResume r -> json(id, stored.cancelResume(r.job(), caller));
-            case JobRequest.KillStored r -> json(id, stored.kill(r, caller));
-            case JobRequest.CheckStore r -> json(id, StoreReport.of(self, parts.store(), parts.moves(), r.reseals()));
-            case JobRequest.CancelHandover r -> json(id, slurm.cancel(orders.controlledJob(r, caller), caller));
-            case JobRequest.HandOver r -> new ControlMessage.MoveEnded(id, slurm.handOver(r, caller.node()));
-            case JobRequest.StoreParts r -> new ControlMessage.MoveEnded(id, slurm.storeParts(r));
+                new JsonText(
+                        parts.slurm().receiveLimits(caller.node(), r.limits().text()));
+            case JobRequest.Unmanaged _ -> drain.unmanaged(userNames);
+            case JobRequest.CheckStore r ->
+                JobJson.text(StoreReport.of(self, parts.store(), parts.moves(), r.reseals()));
+            case JobRequest.HandOver r -> slurm.handOver(r, caller.node());
+            case JobRequest.StoreParts r -> slurm.storeParts(r);
             case JobRequest.Preempt r -> {
                 slurm.check(r.slurmId());
-                yield json(id, self);
+                yield self;
             }
-            case JobRequest.Reboot r -> json(id, parts.reboots().answer(r, caller, forReboot()));
         };
     }
 
-    private ControlMessage.Answer lead(long id, JobOrder<?> order, Caller caller) throws OperatorException {
+    private Object step(PartStep<?> part, Caller caller) throws OperatorException {
+        return switch (part.action()) {
+            case JobAction.Explain a -> orders.explain(orders.movableJob(part, caller), a);
+            case JobAction.Migrate a -> orders.migrate(orders.movableJob(part, caller), a, caller);
+            case JobAction.Hibernate a -> orders.hibernate(orders.movableJob(part, caller), a, caller);
+            case JobAction.Checkpoint _ -> protection.checkpoint(orders.movableJob(part, caller));
+            case JobAction.Resume a -> stored.resume(part.job(), a, caller);
+            case JobAction.Signal(int signal) ->
+                part.isStored()
+                        ? stored.kill(part.job(), signal, caller)
+                        : orders.kill(orders.controlledJob(part, caller), signal, caller);
+            case JobAction.Cancel _ ->
+                part.isStored()
+                        ? stored.cancelResume(part.job(), caller)
+                        : slurm.cancel(orders.controlledJob(part, caller), caller);
+        };
+    }
+
+    private Object lead(JobOrder<?> order, Caller caller) throws OperatorException {
         JobAccess site = new SiteJobAccess(
                 parts.membership(), viewOf(parts.access().people().forwarded(caller)), "", true);
-        Object result = new OrderLeader(site, partTransfers::lead).carryOut(order);
-        return result instanceof MoveResult move ? new ControlMessage.MoveEnded(id, move) : forConsole(id, result);
+        return new OrderLeader(site, partTransfers::lead).carryOut(order);
     }
 
     /**
@@ -158,14 +165,6 @@ record JobRequests(
                 order.filter(JobDrainOrder::hibernates).isPresent());
     }
 
-    private static ControlMessage.Answer forConsole(long id, Object value) {
-        return new ControlMessage.JobControlAnswer(id, ApiJson.write(value).toString());
-    }
-
-    private static ControlMessage.Answer json(long id, Object value) {
-        return new ControlMessage.JobControlAnswer(id, JobJson.GSON.toJson(value));
-    }
-
     private String identify(int pid) throws OperatorException {
         return registry.identify(pid)
                 .orElseThrow(() -> new OperatorException(
@@ -183,7 +182,7 @@ record JobRequests(
                         || parts.access().people().isViewer(caller.uid()));
     }
 
-    private JobDrainOrder drainOrder(JobRequest.DrainOptions options) throws OperatorException {
+    private JobDrainOrder drainOrder(DrainOptions options) throws OperatorException {
         if (options.hibernates() && parts.store().isEmpty()) {
             throw new OperatorException(
                     Obstacle.STORAGE.code(), self + " has no checkpoint.directory, so it cannot store jobs");

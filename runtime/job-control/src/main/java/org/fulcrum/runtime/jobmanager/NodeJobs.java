@@ -12,7 +12,7 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.job.JobWait;
 import org.fulcrum.runtime.archive.JobSource;
 import org.fulcrum.runtime.archive.NodeArchive;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.request.JobRequestHandler;
 import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
@@ -175,7 +175,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
         parts.reboots.start();
     }
 
-    public JobRequest.Handler requests() {
+    public JobRequestHandler requests() {
         return new JobRequests(
                 self,
                 parts,

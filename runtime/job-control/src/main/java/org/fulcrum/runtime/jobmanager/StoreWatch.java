@@ -17,7 +17,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.job.HomeJobs;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobOptions;
 import org.fulcrum.runtime.core.residency.LeaseExpiry;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.jobmanager.fence.Fencing;
@@ -347,11 +347,8 @@ public final class StoreWatch {
                 .map(SiteNodes.Candidate::name)
                 .collect(Collectors.toSet());
         try {
-            MoveResult result = images.resumeOnBest(
-                    entry,
-                    new JobRequest.Resume(status.id(), JobMover.BEST, false, false),
-                    Caller.runtimeOf(ports.self()),
-                    roomy::contains);
+            MoveResult result =
+                    images.resumeOnBest(entry, JobOptions.NONE, Caller.runtimeOf(ports.self()), roomy::contains);
             return result.succeeded()
                     ? StepResult.DONE
                     : new StepResult.Failed(

@@ -14,10 +14,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
@@ -174,33 +176,36 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
         return entry.isJob() && nowMillis - storedMillis(entry) >= Jobs.OVERDUE_AGE.toMillis();
     }
 
-    MoveResult resume(JobRequest.Resume request, Caller caller) throws OperatorException {
-        StoreEntry entry = images.controlledEntry(request.job(), caller);
+    MoveResult resume(String id, JobAction.Resume action, Caller caller) throws OperatorException {
+        StoreEntry entry = images.controlledEntry(id, caller);
         if (entry.isCancelled()) {
             throw new OperatorException(
                     "not-stored",
-                    "job " + request.job() + " was cancelled in Slurm; "
+                    "job " + id + " was cancelled in Slurm; "
                             + Adoptions.advice(entry.label().orElseThrow().job()));
         }
         Optional<StoredJob> ofSlurm = entry.label().filter(label -> label.job().isOfSlurm());
         if (ofSlurm.isPresent()) {
-            if (!request.to().equals(JobMover.BEST)) {
+            if (!(action.to() instanceof Destination.Best)) {
                 throw new OperatorException(
-                        Obstacle.SLURM.code(),
-                        "Slurm chooses the node of job " + request.job() + "; resume it without a node");
+                        Obstacle.SLURM.code(), "Slurm chooses the node of job " + id + "; resume it without a node");
             }
-            return slurm.resume(ofSlurm.get().job(), ofSlurm.get().memoryBytes(), request.acceptsChangedFiles());
+            return slurm.resume(
+                    ofSlurm.get().job(),
+                    ofSlurm.get().memoryBytes(),
+                    action.options().acceptsChangedFiles());
         }
-        if (request.to().equals(ports.self())) {
-            return images.resumeHere(entry, request, caller);
+        String node = action.to().word();
+        if (node.equals(ports.self())) {
+            return images.resumeHere(entry, action.options(), caller);
         }
-        if (request.to().equals(JobMover.BEST)) {
-            return images.resumeOnBest(entry, request, caller, _ -> true);
+        if (action.to() instanceof Destination.Best) {
+            return images.resumeOnBest(entry, action.options(), caller, _ -> true);
         }
-        if (!ports.site().contains(request.to())) {
-            throw new OperatorException("unknown-node", request.to() + " is no node of this site; see `fulcrum nodes`");
+        if (!ports.site().contains(node)) {
+            throw new OperatorException("unknown-node", node + " is no node of this site; see `fulcrum nodes`");
         }
-        return images.ask(request.to(), request, caller);
+        return images.ask(node, id, action.options(), caller);
     }
 
     /** Returns the name of this node. */
@@ -215,18 +220,18 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
     }
 
     /** Returns the number of ended jobs. */
-    int kill(JobRequest.KillStored request, Caller caller) throws OperatorException {
-        StoreEntry entry = images.controlledEntry(request.job(), caller);
-        if (request.signal() == 0) {
+    int kill(String id, int signal, Caller caller) throws OperatorException {
+        StoreEntry entry = images.controlledEntry(id, caller);
+        if (signal == 0) {
             return 1;
         }
-        if (!ENDING_SIGNALS.contains(request.signal())) {
+        if (!ENDING_SIGNALS.contains(signal)) {
             throw new OperatorException(
                     JobRow.STORED,
-                    "job " + request.job()
+                    "job " + id
                             + " is stored, so it cannot take this signal; resume it first, or end it with TERM or KILL");
         }
-        images.end(entry, request.signal(), caller);
+        images.end(entry, signal, caller);
         slurmJobs(List.of(entry)).forEach(slurm::cancel);
         return 1;
     }
@@ -251,7 +256,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                                     true,
                                     caller));
         } else {
-            int unusedCount = kill(new JobRequest.KillStored(request.job(), SIGKILL), caller);
+            int unusedCount = kill(request.job(), SIGKILL, caller);
         }
         return Job.STORAGE;
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.slurm.LatestAnswer;
 import org.fulcrum.runtime.slurm.Recent;
 import org.fulcrum.runtime.work.SystemWork;
@@ -24,7 +25,7 @@ final class NodeOutlook {
     /** Some needs. {@code endSeconds} is their last time limit, since 1970; 0 if one of them has none. */
     record Found(List<NodeNeed> needs, long endSeconds) {}
 
-    private final Map<Probe.Question, LatestAnswer<Found>> searches = new ConcurrentHashMap<>();
+    private final Map<RebootRequest.Question, LatestAnswer<Found>> searches = new ConcurrentHashMap<>();
     private volatile long endOfBlockersSeconds;
 
     void reset() {
@@ -32,11 +33,11 @@ final class NodeOutlook {
     }
 
     /** Returns empty until the search has ended. */
-    Optional<Found> blockers(Probe.Question question, RebootJobs jobs) {
+    Optional<Found> blockers(RebootRequest.Question question, RebootJobs jobs) {
         Optional<Found> found = latest(
                 question,
                 SEARCH_INTERVAL,
-                () -> withEnd(jobs.blockers(question == Probe.Question.BLOCKERS_OF_STORING), jobs));
+                () -> withEnd(jobs.blockers(question == RebootRequest.Question.BLOCKERS_OF_STORING), jobs));
         endOfBlockersSeconds = found.map(Found::endSeconds).orElse(0L);
         return found;
     }
@@ -48,7 +49,7 @@ final class NodeOutlook {
 
     /** Returns empty while the checkpoint directory does not answer. */
     Optional<Found> storedSince(long epochMillis, RebootJobs jobs) {
-        return latest(Probe.Question.STORED_JOBS, STORE_INTERVAL, () -> {
+        return latest(RebootRequest.Question.STORED_JOBS, STORE_INTERVAL, () -> {
             try {
                 return new Found(
                         jobs.storedSince(epochMillis).stream()
@@ -72,7 +73,7 @@ final class NodeOutlook {
                 times.isEmpty() || times.getFirst() == 0 ? 0 : times.getLast());
     }
 
-    private Optional<Found> latest(Probe.Question question, Duration interval, Recent.Question<Found> search) {
+    private Optional<Found> latest(RebootRequest.Question question, Duration interval, Recent.Question<Found> search) {
         return searches.computeIfAbsent(
                         question,
                         _ -> new LatestAnswer<>(

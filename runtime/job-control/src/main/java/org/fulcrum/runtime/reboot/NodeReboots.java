@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.reboot;
 
+import com.google.gson.Gson;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,9 +18,10 @@ import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.api.request.JsonText;
+import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.archive.NodeArchive;
 import org.fulcrum.runtime.archive.PackedJson;
-import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.LiveConfig;
 import org.fulcrum.runtime.member.membership.Membership;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /** Answers all requests about rolling reboots on one node. Thread-safe. */
 public final class NodeReboots implements AutoCloseable {
     private static final int MAX_PROBLEMS = 10;
+    private static final Gson JSON =
+            PackedJson.GSON.newBuilder().serializeNulls().create();
 
     /**
      * The latest rolling reboot. The names of the components are keys of {@code fulcrum reboot --json}.
@@ -130,34 +134,34 @@ public final class NodeReboots implements AutoCloseable {
     }
 
     /** Carries out a request whose caller has the necessary role. Returns the value of the answer. May block. */
-    public Object answer(JobRequest.Reboot request, Caller caller, RebootJobs jobs) throws OperatorException {
+    public Object answer(RebootRequest<?> request, Caller caller, RebootJobs jobs) throws OperatorException {
         try {
-            return switch (request.step()) {
-                case ORDER -> order(orderIn(request.json()), caller);
-                case PREVIEW -> problems(orderIn(request.json()));
-                case STATUS -> visible(status(request.json().isEmpty()), caller);
-                case CANCEL -> cancel(caller, request.json().isEmpty());
-                case COPY ->
-                    takeCopy(PackedJson.unpack(request.json(), RebootPlan.class)
+            return switch (request) {
+                case RebootRequest.StartReboot r -> json(order(r.order(), caller));
+                case RebootRequest.PreviewReboot r -> problems(r.order());
+                case RebootRequest.ShowReboot r -> json(visible(status(r.asksLeader()), caller));
+                case RebootRequest.CancelReboot r -> json(cancel(caller, r.asksLeader()));
+                case RebootRequest.CopyPlan r ->
+                    takeCopy(PackedJson.unpack(r.packedPlan(), RebootPlan.class)
                             .orElseThrow(() -> new OperatorException("bad-request", "the plan is damaged")));
-                case PROBE ->
-                    host.probe(
-                            Probe.Question.named(request.json()),
+                case RebootRequest.ProbeNode r ->
+                    json(host.probe(
+                            r.question(),
                             jobs,
-                            store.get().map(RebootPlan::startedMillis).orElse(Long.MAX_VALUE));
-                case RESTART -> {
-                    host.restart(request.json(), jobs.emptying());
+                            store.get().map(RebootPlan::startedMillis).orElse(Long.MAX_VALUE)));
+                case RebootRequest.RestartNode r -> {
+                    host.restart(r.boot(), jobs.emptying());
                     yield self;
                 }
-                case RESERVE -> {
+                case RebootRequest.ReserveNode _ -> {
                     host.reserve();
                     yield self;
                 }
-                case RELEASE -> {
-                    host.releaseRooms(request.json());
+                case RebootRequest.ReleaseRooms r -> {
+                    host.releaseRooms(r.node());
                     yield self;
                 }
-                case CHECK -> {
+                case RebootRequest.CheckNode _ -> {
                     host.startCheck();
                     yield self;
                 }
@@ -166,6 +170,11 @@ public final class NodeReboots implements AutoCloseable {
             throw new OperatorException(
                     "not-kept", "node " + self + " cannot save the rolling reboot: " + Failures.describe(e));
         }
+    }
+
+    /** The commands print missing values as {@code null}. */
+    private static JsonText json(Object value) {
+        return new JsonText(JSON.toJson(value));
     }
 
     /** Reads an order, and refuses a wrong one. */
@@ -212,7 +221,7 @@ public final class NodeReboots implements AutoCloseable {
             return List.of("the rolling reboot of " + last.plan.by() + " has not ended; see `fulcrum reboot --status`");
         }
         Map<String, Probe> probes = requests.probe(
-                order.nodes().stream().collect(Collectors.toMap(node -> node, _ -> Probe.Question.NONE)));
+                order.nodes().stream().collect(Collectors.toMap(node -> node, _ -> RebootRequest.Question.NONE)));
         List<String> problems = new ArrayList<>();
         for (String node : order.nodes()) {
             Probe probe = probes.get(node);
@@ -268,7 +277,7 @@ public final class NodeReboots implements AutoCloseable {
         if (plan.leader().equals(self) || !asksLeader) {
             return statusOf(plan, "");
         }
-        Optional<RebootPlan> current = askLeader(plan, JobRequest.Reboot.Step.STATUS, Caller.runtimeOf(self));
+        Optional<RebootPlan> current = askLeader(plan, new RebootRequest.ShowReboot(false), Caller.runtimeOf(self));
         if (current.isPresent() || plan.hasEnded()) {
             leaderSilentNanos = OptionalLong.empty();
             return statusOf(store.merge(current.orElse(plan)), "");
@@ -287,12 +296,12 @@ public final class NodeReboots implements AutoCloseable {
     }
 
     /** The leader answers with what it has, so a request never goes round. */
-    private Optional<RebootPlan> askLeader(RebootPlan plan, JobRequest.Reboot.Step step, Caller caller) {
+    private Optional<RebootPlan> askLeader(RebootPlan plan, RebootRequest.WithStatus request, Caller caller) {
         return !requests.nodes().contains(plan.leader())
                 ? Optional.empty()
-                : requests.send(plan.leader(), step, self, caller)
+                : requests.send(plan.leader(), request, caller)
                         .handle((json, _) -> Optional.ofNullable(json)
-                                .map(text -> PackedJson.GSON.fromJson(text, Status.class).plan))
+                                .map(status -> PackedJson.GSON.fromJson(status.text(), Status.class).plan))
                         .join();
     }
 
@@ -318,7 +327,7 @@ public final class NodeReboots implements AutoCloseable {
         String cause = "cancelled by " + caller;
         RebootPlan plan = store.merge(status.plan.stopped(cause));
         if (asksLeader && !plan.leader().equals(self)) {
-            Optional<RebootPlan> answer = askLeader(plan, JobRequest.Reboot.Step.CANCEL, caller);
+            Optional<RebootPlan> answer = askLeader(plan, new RebootRequest.CancelReboot(false), caller);
             if (answer.isPresent()) {
                 return statusOf(store.merge(answer.get()), "");
             }

@@ -1,8 +1,6 @@
 package org.fulcrum.runtime.reboot;
 
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.jspecify.annotations.Nullable;
@@ -36,21 +34,6 @@ record Probe(
         boolean isOutsideSlurm,
         List<String> partners,
         @Nullable StoredJobs storedJobs) {
-
-    /** The questions of the leader besides the state. */
-    enum Question {
-        NONE,
-        BLOCKERS_OF_MOVING,
-        BLOCKERS_OF_STORING,
-        STORED_JOBS;
-
-        static Question named(String name) {
-            return Stream.of(values())
-                    .filter(question -> question.name().equals(name))
-                    .findFirst()
-                    .orElse(NONE);
-        }
-    }
 
     /**
      * The needs that a drain would not end.

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.DurableFiles;
@@ -92,12 +93,12 @@ final class RebootHost {
     }
 
     /** {@code startedMillis} is the start of the reboot. */
-    Probe probe(Probe.Question question, RebootJobs jobs, long startedMillis) {
+    Probe probe(RebootRequest.Question question, RebootJobs jobs, long startedMillis) {
         probedNanos = System.nanoTime();
-        Probe.Forecast forecast =
-                question == Probe.Question.BLOCKERS_OF_MOVING || question == Probe.Question.BLOCKERS_OF_STORING
-                        ? forecast(outlook.blockers(question, jobs))
-                        : null;
+        Probe.Forecast forecast = question == RebootRequest.Question.BLOCKERS_OF_MOVING
+                        || question == RebootRequest.Question.BLOCKERS_OF_STORING
+                ? forecast(outlook.blockers(question, jobs))
+                : null;
         Emptying emptying = jobs.emptying();
         List<NodeNeed> stuck = emptying.needs().stream()
                 .filter(need -> emptying.isOrdered()
@@ -131,7 +132,9 @@ final class RebootHost {
                 forecast,
                 !slurm.isPresent(),
                 jobs.partners(),
-                question == Probe.Question.STORED_JOBS ? storedJobs(outlook.storedSince(startedMillis, jobs)) : null);
+                question == RebootRequest.Question.STORED_JOBS
+                        ? storedJobs(outlook.storedSince(startedMillis, jobs))
+                        : null);
     }
 
     private Probe.Forecast forecast(Optional<NodeOutlook.Found> blockers) {

@@ -17,10 +17,12 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.api.request.DrainOptions;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.archive.PackedJson;
-import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.member.membership.Membership;
 import org.fulcrum.runtime.security.Caller;
@@ -33,10 +35,6 @@ record RebootRequests(Membership membership) {
     private static final int MAX_AT_ONCE = 64;
     private static final int MAX_COPIES = 16;
 
-    private NodeRequests requests() {
-        return membership.controlPlane().requests();
-    }
-
     /** Returns this node and the other nodes of the site that are present. */
     Set<String> nodes() {
         return Stream.concat(
@@ -45,21 +43,23 @@ record RebootRequests(Membership membership) {
                 .collect(Collectors.toSet());
     }
 
-    CompletableFuture<String> send(String node, JobRequest.Reboot.Step step, String json, Caller caller) {
-        return requests()
-                .askAboutJobs(node, new JobRequest.Reboot(step, json), caller)
+    <R> CompletableFuture<R> send(String node, NodeRequest<R> request, Caller caller) {
+        return membership
+                .controlPlane()
+                .requests()
+                .send(node, request, caller)
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns the answers of those nodes that give one. */
-    private Map<String, String> sendToEach(Collection<String> names, JobRequest.Reboot.Step step, String json) {
+    private <R> Map<String, R> sendToEach(Collection<String> names, RebootRequest<R> request) {
         Set<String> present = nodes();
-        Map<String, String> answers = new ConcurrentHashMap<>();
+        Map<String, R> answers = new ConcurrentHashMap<>();
         names.stream()
                 .filter(present::contains)
                 .gather(Gatherers.windowFixed(MAX_AT_ONCE))
                 .forEach(batch -> CompletableFuture.allOf(batch.stream()
-                                .map(node -> send(node, step, json, Caller.runtimeOf(membership.name()))
+                                .map(node -> send(node, request, Caller.runtimeOf(membership.name()))
                                         .thenAccept(answer -> answers.put(node, answer))
                                         .exceptionally(_ -> null))
                                 .toArray(CompletableFuture<?>[]::new))
@@ -78,12 +78,12 @@ record RebootRequests(Membership membership) {
                 .collect(Collectors.toSet());
     }
 
-    Map<String, Probe> probe(Map<String, Probe.Question> questions) {
+    Map<String, Probe> probe(Map<String, RebootRequest.Question> questions) {
         Map<String, Probe> probes = new HashMap<>();
         questions.keySet().stream()
                 .collect(Collectors.groupingBy(name -> Objects.requireNonNull(questions.get(name))))
-                .forEach((question, names) -> sendToEach(names, JobRequest.Reboot.Step.PROBE, question.name())
-                        .forEach((name, json) -> probes.put(name, PackedJson.GSON.fromJson(json, Probe.class))));
+                .forEach((question, names) -> sendToEach(names, new RebootRequest.ProbeNode(question))
+                        .forEach((name, json) -> probes.put(name, PackedJson.GSON.fromJson(json.text(), Probe.class))));
         return probes;
     }
 
@@ -93,10 +93,10 @@ record RebootRequests(Membership membership) {
     }
 
     private List<RebootPlan> plansOf(Collection<String> names) {
-        return sendToEach(names, JobRequest.Reboot.Step.STATUS, membership.name()).values().stream()
+        return sendToEach(names, new RebootRequest.ShowReboot(false)).values().stream()
                 .flatMap(json ->
                         Optional.ofNullable(PackedJson.GSON
-                                        .fromJson(json, NodeReboots.Status.class)
+                                        .fromJson(json.text(), NodeReboots.Status.class)
                                         .plan())
                                 .stream())
                 .toList();
@@ -120,8 +120,7 @@ record RebootRequests(Membership membership) {
                 names.stream().filter(name -> !name.equals(membership.name())).toList();
         Map<String, String> stops = new HashMap<>();
         if (!others.isEmpty()) {
-            sendToEach(others, JobRequest.Reboot.Step.COPY, PackedJson.pack(plan.summary()))
-                    .forEach((name, json) -> stops.put(name, PackedJson.GSON.fromJson(json, String.class)));
+            stops.putAll(sendToEach(others, new RebootRequest.CopyPlan(PackedJson.pack(plan.summary()))));
         }
         stops.values().removeIf(String::isEmpty);
         return stops;
@@ -141,44 +140,23 @@ record RebootRequests(Membership membership) {
         int keepSeconds = node.before() == NodeAvailability.State.OPEN
                 ? (int) downtimeFor(timeout).toSeconds()
                 : 0;
-        CompletableFuture<?> answer = switch (order.kind()) {
-            case DRAIN, CLOSE ->
-                requests()
-                        .drainJobs(
-                                node.name(),
-                                new JobRequest.Drain(
-                                        order.kind() == RebootSteps.Kind.CLOSE
-                                                ? JobRequest.DrainOptions.CLOSE
-                                                : new JobRequest.DrainOptions(
-                                                        0,
-                                                        false,
-                                                        plan.hibernates(),
-                                                        false,
-                                                        plan.hibernates() ? keepSeconds : 0,
-                                                        false),
-                                        plan.reason()),
-                                caller);
-            case RESERVE -> send(node.name(), JobRequest.Reboot.Step.RESERVE, "", caller);
-            case RELEASE -> send(membership.name(), JobRequest.Reboot.Step.RELEASE, node.name(), caller);
-            case RESTART -> send(node.name(), JobRequest.Reboot.Step.RESTART, node.boot(), caller);
-            case CHECK -> send(node.name(), JobRequest.Reboot.Step.CHECK, "", caller);
+        DrainOptions drain = DrainOptions.hibernating(plan.hibernates());
+        NodeRequest<?> request = switch (order.kind()) {
+            case CLOSE -> new JobRequest.Drain(DrainOptions.CLOSE, plan.reason());
+            case DRAIN ->
+                new JobRequest.Drain(drain.withKeepSeconds(plan.hibernates() ? keepSeconds : 0), plan.reason());
+            case RESERVE -> new RebootRequest.ReserveNode();
+            case RELEASE -> new RebootRequest.ReleaseRooms(node.name());
+            case RESTART -> new RebootRequest.RestartNode(node.boot());
+            case CHECK -> new RebootRequest.CheckNode();
             case RESTORE ->
                 switch (node.before()) {
-                    case OPEN -> requests().changeAvailability(node.name(), NodeAvailability.Order.OPEN, "", caller);
+                    case OPEN -> new NodeRequest.ChangeAvailability(NodeAvailability.Order.OPEN, "");
                     case CORDONED ->
-                        requests()
-                                .changeAvailability(
-                                        node.name(), NodeAvailability.Order.CORDON, node.reasonBefore(), caller);
-                    case DRAINING, DRAINED ->
-                        requests()
-                                .drainJobs(
-                                        node.name(),
-                                        new JobRequest.Drain(
-                                                new JobRequest.DrainOptions(0, false, plan.hibernates()),
-                                                node.reasonBefore()),
-                                        caller);
+                        new NodeRequest.ChangeAvailability(NodeAvailability.Order.CORDON, node.reasonBefore());
+                    case DRAINING, DRAINED -> new JobRequest.Drain(drain, node.reasonBefore());
                 };
         };
-        return answer.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return send(order.kind() == RebootSteps.Kind.RELEASE ? membership.name() : node.name(), request, caller);
     }
 }

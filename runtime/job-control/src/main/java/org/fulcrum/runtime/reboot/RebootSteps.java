@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.api.request.RebootRequest;
 
 /**
  * Decides the next steps of a rolling reboot. Does no I/O. Each order can be repeated, so a new runtime simply
@@ -80,8 +81,8 @@ final class RebootSteps {
     }
 
     /** Returns the nodes whose state {@link #next} needs. The next nodes that wait must name their partners. */
-    static Map<String, Probe.Question> toProbe(RebootPlan plan) {
-        Map<String, Probe.Question> questions = new LinkedHashMap<>();
+    static Map<String, RebootRequest.Question> toProbe(RebootPlan plan) {
+        Map<String, RebootRequest.Question> questions = new LinkedHashMap<>();
         long waiting = plan.hibernates() && plan.atOnce() > 1 ? plan.atOnce() : 0;
         for (RebootPlan.Node node : plan.nodes()) {
             if (node.stage() == RebootStage.WAITING
@@ -92,10 +93,11 @@ final class RebootSteps {
                         switch (node.stage()) {
                             case CLOSING, BLOCKED ->
                                 plan.hibernates()
-                                        ? Probe.Question.BLOCKERS_OF_STORING
-                                        : Probe.Question.BLOCKERS_OF_MOVING;
-                            case OPENING -> node.isReopened() ? Probe.Question.STORED_JOBS : Probe.Question.NONE;
-                            default -> Probe.Question.NONE;
+                                        ? RebootRequest.Question.BLOCKERS_OF_STORING
+                                        : RebootRequest.Question.BLOCKERS_OF_MOVING;
+                            case OPENING ->
+                                node.isReopened() ? RebootRequest.Question.STORED_JOBS : RebootRequest.Question.NONE;
+                            default -> RebootRequest.Question.NONE;
                         });
             }
         }

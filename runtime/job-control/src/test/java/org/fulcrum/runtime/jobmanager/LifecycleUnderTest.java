@@ -10,7 +10,9 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.PartStep;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -114,9 +116,10 @@ public final class LifecycleUnderTest {
     }
 
     /** Carries out an order that one node sends to another. */
-    public MoveResult carryOut(JobRequest request, Caller caller) throws OperatorException {
+    public MoveResult carryOut(JobRequest<MoveResult> request, Caller caller) throws OperatorException {
         return switch (request) {
-            case JobRequest.Hibernate part ->
+            case PartStep<MoveResult> part
+            when part.action() instanceof JobAction.Hibernate ->
                 move(
                         lifecycle
                                 .ports()
@@ -124,7 +127,9 @@ public final class LifecycleUnderTest {
                                 .jobOf(part.pid())
                                 .orElseThrow(() -> new OperatorException(Jobs.BUSY_CODE, "the job has just moved")),
                         Job.STORAGE);
-            case JobRequest.Resume resume -> lifecycle.stored().resume(resume, caller);
+            case PartStep<MoveResult> part
+            when part.action() instanceof JobAction.Resume resume ->
+                lifecycle.stored().resume(part.job(), resume, caller);
             case JobRequest.HandOver handOver -> slurm().handOver(handOver, caller.node());
             case JobRequest.StoreParts parts -> slurm().storeParts(parts);
             default -> throw new IllegalArgumentException(request.toString());

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 
 /** Lets the real {@link RebootSteps} lead the nodes of a simulation. */
@@ -93,7 +94,7 @@ public final class RebootUnderTest {
         }
     }
 
-    private static Probe probe(Report report, Probe.Question question) {
+    private static Probe probe(Report report, RebootRequest.Question question) {
         return new Probe(
                 Integer.toString(report.boot),
                 true,
@@ -107,7 +108,8 @@ public final class RebootUnderTest {
                 "",
                 Probe.Check.PASSED,
                 "",
-                question == Probe.Question.BLOCKERS_OF_MOVING || question == Probe.Question.BLOCKERS_OF_STORING
+                question == RebootRequest.Question.BLOCKERS_OF_MOVING
+                                || question == RebootRequest.Question.BLOCKERS_OF_STORING
                         ? new Probe.Forecast(
                                 true,
                                 report.blockers,
@@ -117,6 +119,8 @@ public final class RebootUnderTest {
                         : null,
                 !report.hasSlurm,
                 report.partners,
-                question == Probe.Question.STORED_JOBS ? new Probe.StoredJobs(true, report.storedJobs, true) : null);
+                question == RebootRequest.Question.STORED_JOBS
+                        ? new Probe.StoredJobs(true, report.storedJobs, true)
+                        : null);
     }
 }

@@ -1,12 +1,11 @@
 package org.fulcrum.views.kit.data;
 
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.MoveCost;
 
 /** Gives jobs new homes for any screen, and opens their pages. */
 public interface JobCommands {
     /** The target of a hibernation. */
-    Destination STORAGE = new Destination.Node(MoveCost.STORAGE);
+    Destination STORAGE = new Destination.Storage();
 
     /** Opens the page of a job. */
     void showJob(String id);

@@ -14,6 +14,8 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOrder;
 
 /**
  * A job, or one part of a job, with the figures of its processes. Immutable.
@@ -231,5 +233,10 @@ public record JobEntry(JobSnapshot job, List<ProcessSnapshot> processes, Process
                         .filter(text -> !text.isEmpty())
                         .map(text -> ", " + text)
                         .orElse(""));
+    }
+
+    /** Returns an order for the whole job, with all its parts. */
+    public <R> JobOrder<R> order(JobAction<R> action) {
+        return new JobOrder<>(wholeKey(), hasParts(), action);
     }
 }

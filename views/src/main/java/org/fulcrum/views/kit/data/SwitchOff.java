@@ -1,7 +1,6 @@
 package org.fulcrum.views.kit.data;
 
 import java.util.Optional;
-import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
@@ -44,8 +43,7 @@ public final class SwitchOff {
         if (Freshness.of(node.ageMillis()) != Freshness.FRESH) {
             return Optional.of("unknown, its last report is " + Formats.age(node.ageMillis()) + " old");
         }
-        if (node.release().filter(release -> !release.isSupported())
-                .isPresent()) {
+        if (node.release().filter(release -> !release.isSupported()).isPresent()) {
             return Optional.of("unknown, the node runs an earlier release");
         }
         return answer == null ? Optional.of("unknown, the node has not answered yet") : Optional.empty();

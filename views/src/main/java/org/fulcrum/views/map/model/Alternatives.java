@@ -9,11 +9,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.JobOrder;
-import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
@@ -36,8 +36,7 @@ record Alternatives(Operator operator, MapModel model, MoveSender moves, Executo
         if (model.shown().filter(cluster -> cluster.jobs().canStore()).isPresent()) {
             candidates.add(new Candidate(
                     () -> operator.jobs()
-                            .send(new JobOrder.Explain(
-                                    job.wholeKey(), job.hasParts(), MoveCost.STORAGE, false, false, false)),
+                            .send(job.order(new JobAction.Explain(Optional.of(JobCommands.STORAGE), JobOptions.NONE))),
                     "It can hibernate.",
                     new Notice.Action("Hibernate", () -> moves.moveJob(job.id(), JobCommands.STORAGE))));
         }

@@ -5,10 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
 import org.fulcrum.views.kit.data.NodeWords;
@@ -28,10 +29,10 @@ record JobMoveChoice(JobEntry job, Destination to, boolean isForced) {
     CompletableFuture<MoveResult> send(Jobs jobs) {
         if (job.isStored()) { // Slurm chooses the nodes of its jobs
             Destination node = job.job().slurmId().isEmpty() ? to : new Destination.Best();
-            return jobs.send(new JobOrder.Resume(job.wholeKey(), job.hasParts(), node.word(), isForced, false));
+            return jobs.send(job.order(new JobAction.Resume(node, JobOptions.NONE.withChangedFilesAccepted(isForced))));
         }
         return usesStorage()
-                ? jobs.send(new JobOrder.Hibernate(job.wholeKey(), job.hasParts(), isForced, false))
+                ? jobs.send(job.order(new JobAction.Hibernate(JobOptions.NONE.withNohup(isForced))))
                 : jobs.move(job.job().key(), to);
     }
 
@@ -61,7 +62,7 @@ record JobMoveChoice(JobEntry job, Destination to, boolean isForced) {
     Destination origin() {
         return job.hasParts() && to.equals(JobCommands.STORAGE)
                 ? new Destination.Best()
-                : new Destination.Node(job.home());
+                : Destination.parse(job.home());
     }
 
     /** Returns the notice about a hibernation or a resume that has succeeded. */

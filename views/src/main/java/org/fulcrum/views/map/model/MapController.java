@@ -194,7 +194,7 @@ public final class MapController {
             orderMove(jobs.getFirst(), node, result);
         } else {
             refusalNotice(jobs.size() + " jobs", node, result)
-                    .ifPresentOrElse(notices::show, () -> moves.moveJobs(jobs, new Destination.Node(node)));
+                    .ifPresentOrElse(notices::show, () -> moves.moveJobs(jobs, Destination.parse(node)));
         }
     }
 
@@ -203,7 +203,7 @@ public final class MapController {
         Optional<Notice> refusal =
                 refusalNotice(job.shortName(), node, result).filter(_ -> !node.equals(MoveCost.STORAGE));
         if (refusal.isEmpty()) {
-            moves.moveJob(job.id(), new Destination.Node(node));
+            moves.moveJob(job.id(), Destination.parse(node));
             return;
         }
         notices.show(refusal.get());

@@ -17,12 +17,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOrder;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobCommands;
@@ -99,7 +100,9 @@ public final class MoveSender {
             }
             String name = isForAllParts ? job.wholeName() : job.shortName();
             Answer.deliver(
-                    isForAllParts ? operator.jobs().send(new JobOrder.Cancel(job.wholeKey(), true)) : cancelPart(job),
+                    isForAllParts
+                            ? operator.jobs().send(new JobOrder<>(job.wholeKey(), true, new JobAction.Cancel()))
+                            : cancelPart(job),
                     fxThread,
                     _ -> {
                         if (!isOwn) {
@@ -150,7 +153,7 @@ public final class MoveSender {
             Consumer<String> failed = why ->
                     notices.show(Notice.of(Notice.Tone.WARNING, job.shortName() + " has got no checkpoint: " + why));
             Answer.deliver(
-                    operator.jobs().send(new JobOrder.Checkpoint(job.job().key())),
+                    operator.jobs().send(new JobOrder<>(job.job().key(), false, new JobAction.Checkpoint())),
                     fxThread,
                     result -> {
                         if (result instanceof MoveResult.Moved moved) {

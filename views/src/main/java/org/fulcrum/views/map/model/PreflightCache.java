@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -11,11 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.JobCommands;
 import org.fulcrum.views.kit.data.JobEntry;
@@ -76,12 +78,11 @@ final class PreflightCache {
             return;
         }
         JobKey key = job.job().key();
-        Destination to = new Destination.Node(node);
+        Destination to = Destination.parse(node);
         request(
                 new Question(key, 0, node),
                 () -> to.equals(JobCommands.STORAGE)
-                        ? operator.jobs()
-                                .send(new JobOrder.Explain(job.wholeKey(), job.hasParts(), node, false, false, false))
+                        ? operator.jobs().send(job.order(new JobAction.Explain(Optional.of(to), JobOptions.NONE)))
                         : operator.jobs().explain(key, to),
                 listener);
     }

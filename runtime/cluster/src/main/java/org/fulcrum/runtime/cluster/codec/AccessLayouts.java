@@ -4,17 +4,15 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
-import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 
-/** Layouts of a request's caller, and of the messages about keys and command lines. */
+/** Layouts of a request's caller, and of the messages about command lines. */
 final class AccessLayouts {
     private static final List<Role> ROLES = List.of(Role.VIEWER, Role.OWNER, Role.OPERATOR, Role.ADMIN);
     private static final int MIN_COMMAND_BYTES = 10;
-    private static final int MIN_KEY_BYTES = 6;
     private static final int MAX_NAME_CHARS = 255;
 
     private AccessLayouts() {}
@@ -30,48 +28,12 @@ final class AccessLayouts {
         return new Caller(name(in), WireFields.constant(in, ROLES), name(in), in.readInt());
     }
 
-    private static String name(Input in) {
+    static String name(Input in) {
         String name = WireFields.text(in);
         if (name.length() > MAX_NAME_CHARS) {
             throw new KryoException("a name has " + name.length() + " characters, max is " + MAX_NAME_CHARS);
         }
         return name;
-    }
-
-    static MessageLayout<ControlMessage.KeysQuestion> keysQuestion() {
-        return new MessageLayout<>(
-                1, (out, m) -> out.writeLong(m.id()), in -> new ControlMessage.KeysQuestion(in.readLong()));
-    }
-
-    static MessageLayout<ControlMessage.KeysAnswer> keysAnswer() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    WireFields.text(out, m.fingerprint());
-                },
-                in -> new ControlMessage.KeysAnswer(in.readLong(), WireFields.text(in)));
-    }
-
-    static MessageLayout<ControlMessage.ForbidPlanQuestion> forbidPlanQuestion() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    WireFields.text(out, m.name());
-                },
-                in -> new ControlMessage.ForbidPlanQuestion(in.readLong(), name(in)));
-    }
-
-    static MessageLayout<ControlMessage.ForbidPlanAnswer> forbidPlanAnswer() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    WireFields.list(out, m.programs(), WireParts::key);
-                },
-                in -> new ControlMessage.ForbidPlanAnswer(
-                        in.readLong(), WireFields.list(in, MIN_KEY_BYTES, WireParts::key)));
     }
 
     static MessageLayout<ControlMessage.CommandsQuestion> commandsQuestion() {
@@ -96,22 +58,5 @@ final class AccessLayouts {
                                 in,
                                 MIN_COMMAND_BYTES,
                                 i -> new ProcessCommand(i.readInt(), i.readInt(), WireFields.text(i)))));
-    }
-
-    static MessageLayout<ControlMessage.AccessQuestion> accessQuestion() {
-        return new MessageLayout<>(
-                1, (out, m) -> out.writeLong(m.id()), in -> new ControlMessage.AccessQuestion(in.readLong()));
-    }
-
-    static MessageLayout<ControlMessage.AccessAnswer> accessAnswer() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    WireFields.text(out, m.access().user());
-                    WireFields.text(out, m.access().role());
-                },
-                in -> new ControlMessage.AccessAnswer(
-                        in.readLong(), new Access(WireFields.text(in), WireFields.text(in))));
     }
 }

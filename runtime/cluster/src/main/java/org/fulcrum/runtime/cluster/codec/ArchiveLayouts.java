@@ -49,16 +49,6 @@ final class ArchiveLayouts {
                         in.readInt()));
     }
 
-    static MessageLayout<ControlMessage.DismissQuestion> dismissQuestion() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    WireFields.text(out, m.node());
-                },
-                in -> new ControlMessage.DismissQuestion(in.readLong(), WireFields.text(in)));
-    }
-
     static MessageLayout<ControlMessage.ArchiveAnswer> answer() {
         return new MessageLayout<>(
                 1,

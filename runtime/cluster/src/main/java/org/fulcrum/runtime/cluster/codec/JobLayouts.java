@@ -7,31 +7,10 @@ import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.remotestart.JobOwner;
 import org.fulcrum.runtime.remotestart.JobTicket;
 
-/** Layouts of the messages about jobs. */
+/** Layouts of the messages that start a job on another node. */
 final class JobLayouts {
 
     private JobLayouts() {}
-
-    static MessageLayout<ControlMessage.JobControlQuestion> controlQuestion() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    JobRequestFields.of(m.request()).write(out);
-                },
-                in -> new ControlMessage.JobControlQuestion(
-                        in.readLong(), JobRequestFields.read(in).request()));
-    }
-
-    static MessageLayout<ControlMessage.JobControlAnswer> controlAnswer() {
-        return new MessageLayout<>(
-                1,
-                (out, m) -> {
-                    out.writeLong(m.id());
-                    WireFields.longText(out, m.json());
-                },
-                in -> new ControlMessage.JobControlAnswer(in.readLong(), WireFields.longText(in)));
-    }
 
     static MessageLayout<ControlMessage.JobQuestion> question() {
         return new MessageLayout<>(

@@ -55,9 +55,14 @@ final class MessageLayout<T> extends Serializer<T> {
 
     @Override
     public T read(Kryo kryo, Input in, Class<? extends T> type) {
+        return readVersioned(in, type.getSimpleName(), minVersion, maxVersion, reader);
+    }
+
+    static <T> T readVersioned(
+            Input in, String name, int minVersion, int maxVersion, BiFunction<Input, Integer, T> reader) {
         int found = in.readByteUnsigned();
         if (found < minVersion) {
-            throw new KryoException(type.getSimpleName() + " has version " + found + ", but this node knows only "
+            throw new KryoException(name + " has version " + found + ", but this node knows only "
                     + (minVersion == maxVersion ? "version " : "versions " + minVersion + " to ") + maxVersion);
         }
         T message = reader.apply(in, Math.min(found, maxVersion));

@@ -6,9 +6,11 @@ import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.Pool;
-import java.util.Optional;
+import java.util.function.Consumer;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.cluster.json.RequestJson;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.Request;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.security.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -50,30 +52,58 @@ public final class WireCodec {
      * @throws WireException if the message is longer than {@link #MAX_BYTES}
      */
     public byte[] encode(ControlMessage message) throws WireException {
-        return encode(Optional.empty(), message, MAX_BYTES);
+        return encode(message, MAX_BYTES, out -> write(out, message));
     }
 
-    /** Encodes an answer of at most {@link #MAX_ANSWER_BYTES}. */
-    public byte[] encodeAnswer(ControlMessage.Answer answer) throws WireException {
-        return encode(Optional.empty(), answer, MAX_ANSWER_BYTES);
+    /** Encodes an answer of at most {@link #MAX_ANSWER_BYTES}, in the layout that belongs to its question. */
+    public byte[] encodeAnswer(ControlMessage.Question question, ControlMessage.Answer answer) throws WireException {
+        if (!(question instanceof ControlMessage.RequestQuestion asked
+                && answer instanceof ControlMessage.ResultAnswer(long id, Object value))) {
+            return encode(answer, MAX_ANSWER_BYTES, out -> write(out, answer));
+        }
+        return encode(
+                answer,
+                MAX_ANSWER_BYTES,
+                out -> Release04Layouts.ofResult(asked.request())
+                        .filter(_ -> asked.isOfRelease04())
+                        .ifPresentOrElse(
+                                layout -> layout.write(out, id, value),
+                                () -> write(out, new ControlMessage.JsonAnswer(id, RequestJson.writeResult(value)))));
+    }
+
+    /** Returns whether a node of release 0.4 can read a request. */
+    public static boolean isKnownToRelease04(NodeRequest<?> request) {
+        return Release04Layouts.ofRequest(request).isPresent();
     }
 
     /** Encodes a request: the caller, then the question. */
-    public byte[] encode(Request request) throws WireException {
-        return encode(Optional.of(request.caller()), request.question(), MAX_BYTES);
+    public byte[] encode(Envelope request) throws WireException {
+        return encode(request.question(), MAX_BYTES, out -> {
+            AccessLayouts.caller(out, request.caller());
+            write(out, request.question());
+        });
     }
 
-    private byte[] encode(Optional<Caller> caller, ControlMessage message, int maxBytes) throws WireException {
-        Kryo kryo = kryos.obtain();
+    private static byte[] encode(ControlMessage message, int maxBytes, Consumer<Output> writer) throws WireException {
         try (Output out = new Output(FIRST_BUFFER_BYTES, maxBytes)) {
-            caller.ifPresent(known -> AccessLayouts.caller(out, known));
-            Registration type = kryo.getRegistration(message.getClass());
-            out.writeByte(type.getId());
-            kryo.writeObject(out, message, type.getSerializer());
+            writer.accept(out);
             return out.toBytes();
         } catch (KryoException tooLong) {
             throw new WireException(
                     "cannot send " + message.getClass().getSimpleName() + ": " + tooLong.getMessage(), tooLong);
+        }
+    }
+
+    private void write(Output out, ControlMessage message) {
+        if (message instanceof ControlMessage.RequestQuestion q && q.isOfRelease04()) {
+            Release04Layouts.ofRequest(q.request()).orElseThrow().write(out, q.id(), q.request());
+            return;
+        }
+        Kryo kryo = kryos.obtain();
+        try {
+            Registration type = kryo.getRegistration(message.getClass());
+            out.writeByte(type.getId());
+            kryo.writeObject(out, message, type.getSerializer());
         } finally {
             kryos.free(kryo);
         }
@@ -115,12 +145,12 @@ public final class WireCodec {
     }
 
     /** Decodes a request. */
-    public Request decodeRequest(byte[] bytes) throws WireException {
+    public Envelope decodeRequest(byte[] bytes) throws WireException {
         try (Input in = new Input(bytes)) {
             Caller caller = AccessLayouts.caller(in);
             if (decode(bytes, in.position(), bytes.length - in.position())
                     instanceof ControlMessage.Question question) {
-                return new Request(caller, question);
+                return new Envelope(caller, question);
             }
             throw new WireException("the request contains no question");
         } catch (KryoException malformed) {
@@ -142,7 +172,8 @@ public final class WireCodec {
         int number = in.readByteUnsigned();
         @Nullable Registration type = kryo.getRegistration(number);
         if (type == null || !ControlMessage.class.isAssignableFrom(type.getType())) {
-            throw new WireException("unknown message number " + number);
+            return Release04Layouts.readMessage(number, in)
+                    .orElseThrow(() -> new WireException("unknown message number " + number));
         }
         return read(kryo, in, type);
     }

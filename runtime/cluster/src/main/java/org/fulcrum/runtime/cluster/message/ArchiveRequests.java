@@ -19,9 +19,8 @@ public interface ArchiveRequests {
     ControlMessage.ArchiveAnswer read(ControlMessage.ArchiveQuestion question, Caller caller) throws OperatorException;
 
     /** Dismisses the death of a node, and returns the dismissed loss. */
-    ControlMessage.ArchiveAnswer dismiss(ControlMessage.DismissQuestion question, Caller caller)
-            throws OperatorException;
+    ControlMessage.ArchiveAnswer dismiss(long questionId, String node) throws OperatorException;
 
     /** Receives each permitted request other than a move, with its answer. */
-    void requestEnded(Request request, ControlMessage.Answer answer);
+    void requestEnded(Envelope request, ControlMessage.Answer answer);
 }

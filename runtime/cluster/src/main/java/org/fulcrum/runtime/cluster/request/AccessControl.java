@@ -2,7 +2,7 @@ package org.fulcrum.runtime.cluster.request;
 
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.Request;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
 
@@ -16,17 +16,17 @@ public interface AccessControl {
         }
 
         @Override
-        public void check(String node, Request request) {}
+        public void check(String node, Envelope request) {}
 
         @Override
-        public void audit(Identity origin, String node, Request request, ControlMessage.Answer answer) {}
+        public void audit(Identity origin, String node, Envelope request, ControlMessage.Answer answer) {}
     };
 
     /** Returns the caller of a request that a peer has sent. */
     Caller verify(Identity peer, Caller claimed);
 
     /** Refuses a request for a node if the caller lacks the role, or is known not to control the process. */
-    void check(String node, Request request) throws OperatorException;
+    void check(String node, Envelope request) throws OperatorException;
 
     /**
      * Records the end of a request, if the request was an order or was refused.
@@ -34,5 +34,5 @@ public interface AccessControl {
      * @param origin the member that has sent the request
      * @param node the node that was asked
      */
-    void audit(Identity origin, String node, Request request, ControlMessage.Answer answer);
+    void audit(Identity origin, String node, Envelope request, ControlMessage.Answer answer);
 }

@@ -11,7 +11,7 @@ import org.fulcrum.runtime.cluster.codec.WireException;
 import org.fulcrum.runtime.cluster.group.PortProbe;
 import org.fulcrum.runtime.cluster.message.Checkup;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.Request;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.cluster.message.Seed;
 import org.fulcrum.runtime.platform.LocalUser;
@@ -42,7 +42,7 @@ public final class Checkups {
                 .execute(stream::close);
         WireCodec codec = new WireCodec();
         try {
-            stream.send(codec.encode(new Request(
+            stream.send(codec.encode(new Envelope(
                     Caller.runtimeOf(self), new ControlMessage.CheckupQuestion(1, clusterPort, streamPort))));
             byte[] bytes = stream.receive();
             return switch (codec.decode(bytes, 0, bytes.length)) {

@@ -2,33 +2,27 @@ package org.fulcrum.runtime.cluster.request;
 
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import org.fulcrum.runtime.api.Access;
-import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.MoveOrder;
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.NodePartners;
+import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PolicyRequest;
+import org.fulcrum.runtime.cluster.codec.WireCodec;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.group.NodeAddress;
+import org.fulcrum.runtime.cluster.json.RequestJson;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
-import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.cluster.request.OpenQuestions.OpenQuestion;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
@@ -83,7 +77,7 @@ public final class NodeRequests implements Peers, AutoCloseable {
             PeerRequestHandler handler,
             PolicyOrders policy,
             ArchiveRequests archive,
-            JobRequest.Handler jobs,
+            JobRequestHandler jobs,
             int clusterPort) {
         RequestDispatcher own = new RequestDispatcher(
                 credentials, handler, policy, archive, jobs, access, this, directory, clusterPort);
@@ -91,107 +85,83 @@ public final class NodeRequests implements Peers, AutoCloseable {
         return new RequestServer(credentials, directory, own);
     }
 
-    /** Asks the home node of a process for a preflight. */
-    public CompletableFuture<Verdict> explain(String node, int pid, Optional<String> destination, Caller caller) {
+    /** Sends a request to a node. {@link #changePolicy} and {@link #dismissLoss} send those with other answers. */
+    public <R> CompletableFuture<R> send(String node, NodeRequest<R> request, Caller caller) {
         return ask(
                 node,
                 caller,
-                new ControlMessage.ExplainQuestion(nextId(), pid, destination),
-                ControlMessage.ExplainAnswer.class,
-                ControlMessage.ExplainAnswer::verdict);
+                questionFor(node, request),
+                ControlMessage.ResultAnswer.class,
+                answer -> request.cast(answer.value()));
     }
 
-    /** Orders a move at the home node of a process. */
-    public CompletableFuture<MoveResult> move(
-            String node, int pid, String destination, MoveOrder order, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.MoveQuestion(nextId(), pid, destination, order),
-                ControlMessage.MoveEnded.class,
-                ControlMessage.MoveEnded::result);
-    }
-
-    /** Cancels a move at the home node of a process. The result is the target of that move. */
-    public CompletableFuture<String> cancelMove(String node, int pid, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.CancelQuestion(nextId(), pid),
-                ControlMessage.CancelAnswer.class,
-                ControlMessage.CancelAnswer::target);
-    }
-
-    /** Changes the terms of a process at its home node. */
-    public CompletableFuture<ProcessTerms> changeTerms(
-            String node, int pid, ProcessTerms.Change change, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.TermsQuestion(nextId(), pid, change),
-                ControlMessage.TermsAnswer.class,
-                ControlMessage.TermsAnswer::terms);
-    }
-
-    /** Orders a node to change its availability: cordon, drain or open. */
-    public CompletableFuture<NodeAvailability> changeAvailability(
-            String node, NodeAvailability.Order order, String reason, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.AvailabilityQuestion(nextId(), order, reason),
-                ControlMessage.AvailabilityAnswer.class,
-                ControlMessage.AvailabilityAnswer::availability);
-    }
-
-    /** Asks a node which processes would leave it if it was drained. */
-    public CompletableFuture<DrainPlan> planDrain(String node, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.PlanQuestion(nextId()),
-                ControlMessage.PlanAnswer.class,
-                ControlMessage.PlanAnswer::plan);
+    /** Carries out a local step of an order that this node leads. Only the order gets an entry in the audit log. */
+    public <R> CompletableFuture<R> carryOutStep(NodeRequest<R> step, Caller caller) {
+        Envelope envelope = new Envelope(caller, questionFor(self, step));
+        return read(
+                self,
+                Objects.requireNonNull(dispatcher).dispatchStep(envelope),
+                ControlMessage.ResultAnswer.class,
+                answer -> step.cast(answer.value()));
     }
 
     /** Orders a node to change the policy of its site. */
-    public CompletableFuture<VersionedPolicy> changePolicy(String node, Map<String, String> changes, Caller caller) {
+    public CompletableFuture<VersionedPolicy> changePolicy(String node, PolicyRequest request, Caller caller) {
         return ask(
                 node,
                 caller,
-                new ControlMessage.PolicyQuestion(nextId(), changes),
+                questionFor(node, request),
                 ControlMessage.PolicyAnswer.class,
                 ControlMessage.PolicyAnswer::policy);
     }
 
-    /** Orders a node to detach or attach another site. */
-    public CompletableFuture<VersionedPolicy> orderSite(String node, String site, SiteOrder order, Caller caller) {
+    /** Orders a node to dismiss a loss. The result is that loss, as packed JSON. */
+    public CompletableFuture<String> dismissLoss(String node, NodeRequest.DismissLoss request, Caller caller) {
         return ask(
                 node,
                 caller,
-                new ControlMessage.SiteQuestion(nextId(), site, order),
-                ControlMessage.PolicyAnswer.class,
-                ControlMessage.PolicyAnswer::policy);
+                questionFor(node, request),
+                ControlMessage.ArchiveAnswer.class,
+                ControlMessage.ArchiveAnswer::page);
     }
 
-    /** Orders a node to forbid a node or person in the whole site, or to allow it again. */
-    public CompletableFuture<VersionedPolicy> forbid(String node, String name, boolean forbidden, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.ForbidQuestion(nextId(), name, forbidden),
-                ControlMessage.PolicyAnswer.class,
-                ControlMessage.PolicyAnswer::policy);
+    private ControlMessage.Question questionFor(String node, NodeRequest<?> request) {
+        return new ControlMessage.RequestQuestion(
+                nextId(),
+                request,
+                releaseOf(node)
+                        .filter(release -> !NodeRelease.V0_4.isBefore(release))
+                        .isPresent());
     }
 
-    /** Asks a node which programs it has ended when a name was forbidden, or would end. */
-    public CompletableFuture<List<ProcessKey>> planForbid(String node, String name, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.ForbidPlanQuestion(nextId(), name),
-                ControlMessage.ForbidPlanAnswer.class,
-                ControlMessage.ForbidPlanAnswer::programs);
+    private Optional<NodeRelease> releaseOf(String node) {
+        return directory.address(node).flatMap(NodeAddress::releaseOf);
+    }
+
+    /** An older node would close the connection, with all other questions on it. */
+    private void requireReadable(String node, ControlMessage.Question question) throws OperatorException {
+        Optional<NodeRelease> release = releaseOf(node);
+        if (question instanceof ControlMessage.RequestQuestion q
+                && q.isOfRelease04()
+                && release.isPresent()
+                && !(release.get().isSupported() && WireCodec.isKnownToRelease04(q.request()))) {
+            throw new OperatorException(
+                    "other-release",
+                    "node " + node + " runs release " + release.get().number()
+                            + ", which is too old for this request; upgrade it");
+        }
+    }
+
+    /** Gives a result its type. The audit log needs that type, too. */
+    private static ControlMessage.Answer withResult(ControlMessage.Question question, ControlMessage.Answer answer) {
+        try {
+            return question instanceof ControlMessage.RequestQuestion q
+                            && answer instanceof ControlMessage.JsonAnswer(long id, String json)
+                    ? new ControlMessage.ResultAnswer(id, RequestJson.readResult(q.request(), json))
+                    : answer;
+        } catch (OperatorException unreadable) {
+            return ControlMessage.ErrorAnswer.of(answer.id(), unreadable);
+        }
     }
 
     /** Asks a node for its report with all its processes. */
@@ -202,16 +172,6 @@ public final class NodeRequests implements Peers, AutoCloseable {
                 new ControlMessage.ListsQuestion(nextId()),
                 ControlMessage.ListsAnswer.class,
                 ControlMessage.ListsAnswer::report);
-    }
-
-    /** Asks a node for the fingerprint of its keys. */
-    public CompletableFuture<String> keyFingerprint(String node, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.KeysQuestion(nextId()),
-                ControlMessage.KeysAnswer.class,
-                ControlMessage.KeysAnswer::fingerprint);
     }
 
     /** Asks a node for the command lines of its processes, as far as this member's certificate may see them. */
@@ -238,57 +198,6 @@ public final class NodeRequests implements Peers, AutoCloseable {
         } catch (OperatorException unknown) {
             return Optional.empty();
         }
-    }
-
-    /** Sends a request about jobs whose answer is JSON. */
-    public CompletableFuture<String> askAboutJobs(String node, JobRequest request, Caller caller) {
-        var question = new ControlMessage.JobControlQuestion(nextId(), request);
-        return ask(
-                node, caller, question, ControlMessage.JobControlAnswer.class, ControlMessage.JobControlAnswer::json);
-    }
-
-    /** Asks which name and role a node gives a caller. */
-    public CompletableFuture<Access> access(String node, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.AccessQuestion(nextId()),
-                ControlMessage.AccessAnswer.class,
-                ControlMessage.AccessAnswer::access);
-    }
-
-    /** Asks whose guests a node accepts, or lets the node ask the nodes of other sites. */
-    public CompletableFuture<List<NodePartners>> partners(String node, boolean ofOtherSites, Caller caller) {
-        return ask(
-                node,
-                caller,
-                new ControlMessage.PartnersQuestion(nextId(), ofOtherSites),
-                ControlMessage.PartnersAnswer.class,
-                ControlMessage.PartnersAnswer::nodes);
-    }
-
-    /** Orders the move of a whole job at its home node. */
-    public CompletableFuture<MoveResult> moveJob(String node, JobRequest request, Caller caller) {
-        var question = new ControlMessage.JobControlQuestion(nextId(), request);
-        return ask(node, caller, question, ControlMessage.MoveEnded.class, ControlMessage.MoveEnded::result);
-    }
-
-    /** Carries out a local step of an order that this node leads. Only the order gets an entry in the audit log. */
-    public <A extends ControlMessage.Answer> CompletableFuture<A> carryOutStep(
-            JobRequest step, Caller caller, Class<A> answerType) {
-        Request request = new Request(caller, new ControlMessage.JobControlQuestion(nextId(), step));
-        return read(self, Objects.requireNonNull(dispatcher).dispatchStep(request), answerType, answer -> answer);
-    }
-
-    /** Orders a node to send its guests away, and to give its jobs new homes. */
-    public CompletableFuture<NodeAvailability> drainJobs(String node, JobRequest request, Caller caller) {
-        var question = new ControlMessage.JobControlQuestion(nextId(), request);
-        return ask(
-                node,
-                caller,
-                question,
-                ControlMessage.AvailabilityAnswer.class,
-                ControlMessage.AvailabilityAnswer::availability);
     }
 
     /** Asks a node to become the home node of a new job. */
@@ -359,13 +268,14 @@ public final class NodeRequests implements Peers, AutoCloseable {
 
     private <A extends ControlMessage.Answer, T> CompletableFuture<T> ask(
             String node, Caller caller, ControlMessage.Question question, Class<A> answerType, Function<A, T> reader) {
-        Request request = new Request(caller, question);
+        Envelope request = new Envelope(caller, question);
         RequestDispatcher own = dispatcher;
         var pending = own != null && node.equals(self)
                 ? own.dispatchLocal(request)
-                : send(node, request)
+                : sendQuestion(node, request)
                         .thenApplyAsync(
-                                answer -> {
+                                received -> {
+                                    ControlMessage.Answer answer = withResult(question, received);
                                     access.audit(credentials.self(), node, request, answer);
                                     return answer;
                                 },
@@ -384,8 +294,9 @@ public final class NodeRequests implements Peers, AutoCloseable {
                                         "wrong-answer", "node " + node + " sent an answer of the wrong type")));
     }
 
-    private CompletableFuture<ControlMessage.Answer> send(String node, Request request) {
+    private CompletableFuture<ControlMessage.Answer> sendQuestion(String node, Envelope request) {
         try {
+            requireReadable(node, request.question());
             access.check(node, request);
             OpenQuestion open = openQuestions.create(node, request);
             links.send(open);

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.Request;
+import org.fulcrum.runtime.cluster.message.Envelope;
 
 /**
  * Open questions to other nodes, and their timeouts. Thread-safe.
@@ -45,7 +45,7 @@ final class OpenQuestions {
      */
     record OpenQuestion(
             String node,
-            Request request,
+            Envelope request,
             CompletableFuture<ControlMessage.Answer> firstAnswer,
             CompletableFuture<ControlMessage.Answer> finalAnswer,
             AtomicReference<String> obstacle) {
@@ -66,7 +66,7 @@ final class OpenQuestions {
     }
 
     /** Stores a new question to a node, and starts its timeout. */
-    OpenQuestion create(String node, Request request) throws OperatorException {
+    OpenQuestion create(String node, Envelope request) throws OperatorException {
         if (questions.size() >= MAX_QUESTIONS) {
             throw new OperatorException(
                     "busy", MAX_QUESTIONS + " questions to other nodes are already open; try again later");

@@ -3,6 +3,8 @@ package org.fulcrum.runtime.cluster.request;
 import java.util.Optional;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.security.Credentials;
@@ -45,13 +47,20 @@ record PeerRights(Credentials credentials, MemberDirectory directory, PeerReques
     private boolean isOpenTo(String site, ControlMessage.Question question) {
         return switch (question) {
             case ControlMessage.ReserveQuestion q -> true; // the admission of guests decides
-            case ControlMessage.ExplainQuestion q -> mayMove(site, q.pid(), q.destination());
-            case ControlMessage.MoveQuestion q ->
-                !q.order().allowsCpuMismatch() && mayMove(site, q.pid(), Optional.of(q.destination()));
+            case ControlMessage.RequestQuestion q -> isOpenTo(site, q.request());
             case ControlMessage.FilesQuestion q -> q.user().site().equals(site) && handler.acceptsGuestsOf(site);
-            case ControlMessage.PartnersQuestion q -> !q.ofOtherSites() && handler.isAttached(site);
             case ControlMessage.ListsQuestion q -> handler.isAttached(site);
             case ControlMessage.MailQuestion q -> handler.mayAskForMailbox(site, q.query());
+            default -> false;
+        };
+    }
+
+    private boolean isOpenTo(String site, NodeRequest<?> request) {
+        return switch (request) {
+            case ProcessRequest.ExplainProcess r -> mayMove(site, r.pid(), r.to());
+            case ProcessRequest.MigrateProcess r ->
+                !r.order().allowsCpuMismatch() && mayMove(site, r.pid(), Optional.of(r.to()));
+            case NodeRequest.ListPartners r -> !r.ofOtherSites() && handler.isAttached(site);
             default -> false;
         };
     }
@@ -60,8 +69,8 @@ record PeerRights(Credentials credentials, MemberDirectory directory, PeerReques
      * A site may move its guests between its nodes, and send them back. A third site needs the owner's consent. An
      * unknown node may be at a third site. The choice of {@code best} respects the owner's terms.
      */
-    private boolean mayMove(String site, int pid, Optional<String> destination) {
-        boolean toThirdSite = destination.map(Destination::parse).orElse(null) instanceof Destination.Node(String to)
+    private boolean mayMove(String site, int pid, Optional<Destination> destination) {
+        boolean toThirdSite = destination.orElse(null) instanceof Destination.Node(String to)
                 && siteOf(to)
                         .map(its -> !its.equals(site)
                                 && !its.equals(credentials.self().site()))

@@ -6,15 +6,18 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.Access;
-import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PolicyRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
+import org.fulcrum.runtime.api.request.SlowRequest;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
-import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
@@ -37,7 +40,7 @@ final class RequestDispatcher {
     private final PeerRequestHandler handler;
     private final PolicyOrders policy;
     private final ArchiveRequests archive;
-    private final JobRequest.Handler jobs;
+    private final JobRequestHandler jobs;
     private final AccessControl access;
     private final Peers peers;
     private final MemberDirectory directory;
@@ -50,7 +53,7 @@ final class RequestDispatcher {
             PeerRequestHandler handler,
             PolicyOrders policy,
             ArchiveRequests archive,
-            JobRequest.Handler jobs,
+            JobRequestHandler jobs,
             AccessControl access,
             Peers peers,
             MemberDirectory directory,
@@ -68,7 +71,7 @@ final class RequestDispatcher {
     }
 
     /** Answers the request of another member. At most 256 such requests run at a time, not counting accepted moves. */
-    void dispatch(Identity peer, String address, Request claimed, Consumer<ControlMessage.Answer> reply) {
+    void dispatch(Identity peer, String address, Envelope claimed, Consumer<ControlMessage.Answer> reply) {
         if (!permits.tryAcquire()) {
             String text = "this node already answers " + OpenQuestions.MAX_QUESTIONS + " questions; try again later";
             reply.accept(new ControlMessage.ErrorAnswer(claimed.question().id(), "busy", text));
@@ -76,7 +79,7 @@ final class RequestDispatcher {
         }
         Thread.ofVirtual().name("answering").start(() -> {
             try {
-                Request request = new Request(access.verify(peer, claimed.caller()), claimed.question());
+                Envelope request = new Envelope(access.verify(peer, claimed.caller()), claimed.question());
                 answer(peer, address, request, audited(peer, request, reply));
             } finally {
                 permits.release();
@@ -85,17 +88,17 @@ final class RequestDispatcher {
     }
 
     /** Answers the request of a local user, and returns the final answer. */
-    CompletableFuture<ControlMessage.Answer> dispatchLocal(Request request) {
+    CompletableFuture<ControlMessage.Answer> dispatchLocal(Envelope request) {
         return answerLocally(request, reply -> audited(credentials.self(), request, reply));
     }
 
     /** Like {@link #dispatchLocal}, for a step of an order that this node leads. Only the order is audited. */
-    CompletableFuture<ControlMessage.Answer> dispatchStep(Request request) {
+    CompletableFuture<ControlMessage.Answer> dispatchStep(Envelope request) {
         return answerLocally(request, reply -> reply);
     }
 
     private CompletableFuture<ControlMessage.Answer> answerLocally(
-            Request request, UnaryOperator<Consumer<ControlMessage.Answer>> auditing) {
+            Envelope request, UnaryOperator<Consumer<ControlMessage.Answer>> auditing) {
         CompletableFuture<ControlMessage.Answer> result = new CompletableFuture<>();
         Consumer<ControlMessage.Answer> reply = auditing.apply(answer -> {
             if (!(answer instanceof ControlMessage.MoveAccepted)) {
@@ -108,7 +111,7 @@ final class RequestDispatcher {
 
     /** Audits the final answer to a request, before {@code reply} gets it. */
     private Consumer<ControlMessage.Answer> audited(
-            Identity peer, Request request, Consumer<ControlMessage.Answer> reply) {
+            Identity peer, Envelope request, Consumer<ControlMessage.Answer> reply) {
         return answer -> {
             if (!(answer instanceof ControlMessage.MoveAccepted)) {
                 access.audit(peer, credentials.self().name(), request, answer);
@@ -117,30 +120,23 @@ final class RequestDispatcher {
         };
     }
 
-    /**
-     * Returns whether the work grows with the number of processes, so that the timeout for a first answer cannot hold.
-     */
-    private static boolean isSlow(ControlMessage.Question question) {
-        return question instanceof ControlMessage.PlanQuestion
-                || question instanceof ControlMessage.JobControlQuestion q
-                        && q.request().isSlow();
-    }
-
-    private void answer(Identity peer, String address, Request request, Consumer<ControlMessage.Answer> reply) {
+    private void answer(Identity peer, String address, Envelope request, Consumer<ControlMessage.Answer> reply) {
         String self = credentials.self().name();
         long id = request.question().id();
         try {
             rights.check(peer, request.question());
             access.check(self, request);
-            if (request.question() instanceof ControlMessage.MoveQuestion q) {
-                var ended = handler.move(q.pid(), Destination.parse(q.destination()), q.order(), request.caller());
+            if (request.question() instanceof ControlMessage.RequestQuestion q
+                    && q.request() instanceof ProcessRequest.MigrateProcess r) {
+                var ended = handler.move(r.pid(), r.to(), r.order(), request.caller());
                 reply.accept(new ControlMessage.MoveAccepted(id));
                 CompletableFuture<?> unusedReply = ended.whenComplete((result, failed) -> reply.accept(
                         failed == null
-                                ? new ControlMessage.MoveEnded(id, result)
+                                ? new ControlMessage.ResultAnswer(id, result)
                                 : new ControlMessage.ErrorAnswer(id, "internal", failed.toString())));
             } else {
-                if (isSlow(request.question())) {
+                if (request.question() instanceof ControlMessage.RequestQuestion q
+                        && q.request() instanceof SlowRequest) {
                     reply.accept(new ControlMessage.MoveAccepted(id));
                 }
                 reply.accept(carryOutAndRecord(peer, address, request));
@@ -153,7 +149,7 @@ final class RequestDispatcher {
         }
     }
 
-    private ControlMessage.Answer carryOutAndRecord(Identity peer, String address, Request request) {
+    private ControlMessage.Answer carryOutAndRecord(Identity peer, String address, Envelope request) {
         ControlMessage.Answer answer;
         try {
             answer = carryOut(peer, address, request.question(), request.caller());
@@ -168,47 +164,49 @@ final class RequestDispatcher {
             Identity peer, String address, ControlMessage.Question question, Caller caller) throws OperatorException {
         long id = question.id();
         return switch (question) {
-            case ControlMessage.ExplainQuestion q ->
-                new ControlMessage.ExplainAnswer(
-                        id, handler.explain(q.pid(), q.destination().map(Destination::parse), caller));
-            case ControlMessage.CancelQuestion q ->
-                new ControlMessage.CancelAnswer(id, handler.cancelMove(q.pid(), caller));
-            case ControlMessage.TermsQuestion q ->
-                new ControlMessage.TermsAnswer(id, handler.changeTerms(q.pid(), q.change(), caller));
-            case ControlMessage.AvailabilityQuestion q ->
-                new ControlMessage.AvailabilityAnswer(id, handler.changeAvailability(q.order(), q.reason(), caller));
-            case ControlMessage.PlanQuestion q -> new ControlMessage.PlanAnswer(id, handler.planDrain(caller));
+            case ControlMessage.RequestQuestion q -> carryOutRequest(peer, id, q.request(), caller);
+            case ControlMessage.UnreadableQuestion q ->
+                throw new OperatorException(
+                        "other-release", "node " + credentials.self().name() + " " + q.cause());
             case ControlMessage.CommandsQuestion q -> new ControlMessage.CommandsAnswer(id, handler.commands(caller));
             case ControlMessage.ListsQuestion q ->
                 new ControlMessage.ListsAnswer(id, handler.ownReport().withCommands(ProcessCommand::withoutArguments));
-            case ControlMessage.ForbidPlanQuestion q ->
-                new ControlMessage.ForbidPlanAnswer(id, handler.programsEndedWith(q.name()));
-            case ControlMessage.KeysQuestion q -> new ControlMessage.KeysAnswer(id, credentials.fingerprint());
             case ControlMessage.CheckupQuestion q ->
                 new ControlMessage.CheckupAnswer(
                         id, Checkups.answer(q, address, credentials.fingerprint(), clusterPort));
-            case ControlMessage.PolicyQuestion q ->
-                new ControlMessage.PolicyAnswer(id, policy.change(q.changes(), caller));
-            case ControlMessage.SiteQuestion q ->
-                new ControlMessage.PolicyAnswer(id, policy.orderSite(q.site(), q.order(), caller));
-            case ControlMessage.ForbidQuestion q ->
-                new ControlMessage.PolicyAnswer(id, policy.forbid(q.name(), q.forbidden(), caller));
             case ControlMessage.ReserveQuestion q -> reserve(peer, q);
             case ControlMessage.JobQuestion q -> new ControlMessage.JobAnswer(id, handler.admitJob(q.owner(), peer));
             case ControlMessage.FilesQuestion q ->
                 new ControlMessage.FilesAnswer(id, handler.compareFiles(q.user(), q.files()));
             case ControlMessage.MailQuestion q -> new ControlMessage.MailAnswer(id, findMailbox(peer, q.query()));
-
-            case ControlMessage.AccessQuestion q ->
-                new ControlMessage.AccessAnswer(
-                        id, new Access(caller.name(), caller.role().word()));
-            case ControlMessage.PartnersQuestion q ->
-                new ControlMessage.PartnersAnswer(id, policy.partners(peer.site(), q.ofOtherSites()));
-            case ControlMessage.JobControlQuestion q -> jobs.answer(q, caller);
             case ControlMessage.ArchiveQuestion q -> archive.read(q, caller);
-            case ControlMessage.DismissQuestion q -> archive.dismiss(q, caller);
-            case ControlMessage.MoveQuestion q -> throw new IllegalArgumentException("a move has two answers");
         };
+    }
+
+    private ControlMessage.Answer carryOutRequest(Identity peer, long id, NodeRequest<?> request, Caller caller)
+            throws OperatorException {
+        Object result = switch (request) {
+            case JobRequest<?> r -> jobs.answer(r, caller);
+            case ProcessRequest.ExplainProcess r -> handler.explain(r.pid(), r.to(), caller);
+            case ProcessRequest.MigrateProcess _ -> throw new IllegalArgumentException("a move has two answers");
+            case ProcessRequest.CancelMove r -> handler.cancelMove(r.pid(), caller);
+            case ProcessRequest.ChangeTerms r -> handler.changeTerms(r.pid(), r.change(), caller);
+            case NodeRequest.ChangeAvailability r -> handler.changeAvailability(r.order(), r.reason(), caller);
+            case NodeRequest.PlanDrain _ -> handler.planDrain(caller);
+            case NodeRequest.PlanForbid r -> handler.programsEndedWith(r.name());
+            case NodeRequest.ShowKeys _ -> credentials.fingerprint();
+            case NodeRequest.ShowAccess _ ->
+                new Access(caller.name(), caller.role().word());
+            case NodeRequest.ListPartners r -> policy.partners(peer.site(), r.ofOtherSites());
+            case NodeRequest.DismissLoss r -> archive.dismiss(id, r.node());
+            case PolicyRequest.ChangePolicy r ->
+                new ControlMessage.PolicyAnswer(id, policy.change(r.changes(), caller));
+            case PolicyRequest.OrderSite r ->
+                new ControlMessage.PolicyAnswer(id, policy.orderSite(r.site(), r.order(), caller));
+            case PolicyRequest.Forbid r ->
+                new ControlMessage.PolicyAnswer(id, policy.forbid(r.name(), r.forbidden(), caller));
+        };
+        return result instanceof ControlMessage.Answer answer ? answer : new ControlMessage.ResultAnswer(id, result);
     }
 
     /** Reserves a place only for a home node that fits this node. */

@@ -11,8 +11,8 @@ import org.fulcrum.runtime.cluster.codec.WireCodec;
 import org.fulcrum.runtime.cluster.codec.WireException;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.RateLimit;
-import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.security.Credentials;
@@ -66,11 +66,15 @@ public final class RequestServer implements AutoCloseable {
             String address = stream.peerAddress();
             byte[] message = stream.receive();
             while (System.nanoTime() - startNanos < MAX_AGE.toNanos()) {
-                Request request = codec.decodeRequest(message);
+                Envelope request = codec.decodeRequest(message);
                 Identity peer = stream.peer()
                         .orElseGet(() -> claimedIdentity(request.caller().node()));
 
-                dispatcher.dispatch(peer, address, request, answer -> sender.execute(() -> send(stream, answer)));
+                dispatcher.dispatch(
+                        peer,
+                        address,
+                        request,
+                        answer -> sender.execute(() -> send(stream, request.question(), answer)));
                 message = stream.receive();
             }
         } catch (WireException wrong) {
@@ -94,12 +98,12 @@ public final class RequestServer implements AutoCloseable {
         return directory.identity(node).orElse(Identity.node(credentials.self().site(), node));
     }
 
-    private void send(RequestStream stream, ControlMessage.Answer answer) {
+    private void send(RequestStream stream, ControlMessage.Question question, ControlMessage.Answer answer) {
         try {
-            stream.send(codec.encodeAnswer(answer));
+            stream.send(codec.encodeAnswer(question, answer));
         } catch (WireException tooLong) {
             String text = "the answer has more than " + WireCodec.MAX_ANSWER_BYTES / 1024 + " KiB";
-            send(stream, new ControlMessage.ErrorAnswer(answer.id(), "not-sent", text));
+            send(stream, question, new ControlMessage.ErrorAnswer(answer.id(), "not-sent", text));
         } catch (IOException ended) {
             stream.close();
         }

@@ -2,11 +2,12 @@ package org.fulcrum.runtime.member.access;
 
 import java.util.Optional;
 import java.util.Set;
+import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.HomeReport;
-import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.cluster.request.AccessControl;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.member.membership.ClusterState;
@@ -32,7 +33,7 @@ public record NodeAccess(RoleResolver people, AuditLog log, ClusterState cluster
     }
 
     @Override
-    public void check(String node, Request request) throws OperatorException {
+    public void check(String node, Envelope request) throws OperatorException {
         Operation operation = Operation.of(node, request.question());
         request.caller().require(operation.action());
         Optional<Integer> owner = operation.process().flatMap(this::reportedOwner);
@@ -42,15 +43,12 @@ public record NodeAccess(RoleResolver people, AuditLog log, ClusterState cluster
     }
 
     @Override
-    public void audit(Identity origin, String node, Request request, ControlMessage.Answer answer) {
+    public void audit(Identity origin, String node, Envelope request, ControlMessage.Answer answer) {
         Operation operation = Operation.of(node, request.question());
         AuditLog.Outcome outcome = switch (answer) {
             case ControlMessage.ErrorAnswer error -> failure(error.code(), error.text());
-            case ControlMessage.MoveEnded move ->
-                new AuditLog.Outcome(
-                        move.result().succeeded() ? "done" : "failed",
-                        "",
-                        move.result().describe());
+            case ControlMessage.ResultAnswer(long _, MoveResult move) ->
+                new AuditLog.Outcome(move.succeeded() ? "done" : "failed", "", move.describe());
             default -> AuditLog.Outcome.DONE;
         };
         if (operation.action().isOrder() || DENIALS.contains(outcome.code())) {
@@ -58,12 +56,12 @@ public record NodeAccess(RoleResolver people, AuditLog log, ClusterState cluster
         }
     }
 
-    /** Audits a local operation that was no {@link Request}. */
+    /** Audits a local operation that was no {@link Envelope}. */
     public void auditSuccess(Caller caller, Operation operation) {
         log.add(caller, people.self(), operation, ownerName(operation), AuditLog.Outcome.DONE);
     }
 
-    /** Audits a local operation that has failed before it became a {@link Request}. Returns the error. */
+    /** Audits a local operation that has failed before it became a {@link Envelope}. Returns the error. */
     public OperatorException auditFailure(Caller caller, Operation operation, OperatorException error) {
         log.add(
                 caller,

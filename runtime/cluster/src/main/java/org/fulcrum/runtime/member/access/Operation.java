@@ -4,11 +4,22 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.request.DrainOptions;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
+import org.fulcrum.runtime.api.request.JobOrder;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PartStep;
+import org.fulcrum.runtime.api.request.PolicyRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
+import org.fulcrum.runtime.api.request.RebootRequest;
+import org.fulcrum.runtime.cluster.json.ApiJson;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.security.Action;
 
 /**
@@ -33,33 +44,11 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
 
     static Operation of(String node, ControlMessage.Question question) {
         return switch (question) {
-            case ControlMessage.ExplainQuestion q ->
-                on(Action.EXPLAIN, node, q.pid(), q.destination().orElse(""));
-            case ControlMessage.MoveQuestion q -> on(Action.MIGRATE, node, q.pid(), "to " + q.destination());
-            case ControlMessage.CancelQuestion q -> on(Action.CANCEL, node, q.pid(), "");
-            case ControlMessage.TermsQuestion q -> on(Action.CLASS, node, q.pid(), describe(q.change()));
-            case ControlMessage.AvailabilityQuestion q -> on(Action.of(q.order()), node, q.reason());
-            case ControlMessage.PlanQuestion q -> on(Action.DRAIN_PLAN, node, "");
-            case ControlMessage.PolicyQuestion q ->
-                on(
-                        Action.POLICY,
-                        node,
-                        q.changes().entrySet().stream()
-                                .map(c -> c.getKey() + "=" + c.getValue())
-                                .collect(Collectors.joining(" ")));
-            case ControlMessage.SiteQuestion q ->
-                on(Action.SITE, node, q.order().name().toLowerCase(Locale.ROOT) + " " + q.site());
-            case ControlMessage.ForbidQuestion q ->
-                on(Action.KEY, node, (q.forbidden() ? "forbid " : "allow ") + q.name());
-            case ControlMessage.ForbidPlanQuestion q -> on(Action.KEY_PLAN, node, q.name());
+            case ControlMessage.RequestQuestion q -> ofRequest(node, q.request());
+            case ControlMessage.UnreadableQuestion q -> on(Action.VIEW, node, "an unknown request");
             case ControlMessage.ListsQuestion q -> on(Action.VIEW, node, "programs");
-            case ControlMessage.AccessQuestion q -> on(Action.VIEW, node, "role");
-            case ControlMessage.PartnersQuestion q -> on(Action.VIEW, node, "partners");
-            case ControlMessage.KeysQuestion q -> on(Action.VIEW, node, "keys");
             case ControlMessage.CommandsQuestion q -> on(Action.VIEW, node, "command lines");
             case ControlMessage.ArchiveQuestion q -> on(Action.VIEW, node, "archive");
-            case ControlMessage.DismissQuestion q -> on(Action.DISMISS, node, q.node());
-            case ControlMessage.JobControlQuestion q -> ofJobs(node, q.request());
             case ControlMessage.JobQuestion q ->
                 on(Action.RUN, node, "as user " + q.owner().uid());
             case ControlMessage.ReserveQuestion q ->
@@ -70,29 +59,41 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
         };
     }
 
-    private static Operation ofJobs(String node, JobRequest request) {
+    private static Operation ofRequest(String node, NodeRequest<?> request) {
         return switch (request) {
-            case JobRequest.Lead r ->
-                ofJobs(node, JobRequest.forPart(r.order(), r.order().job()));
+            case ProcessRequest.ExplainProcess r ->
+                on(Action.EXPLAIN, node, r.pid(), r.to().map(Destination::word).orElse(""));
+            case ProcessRequest.MigrateProcess r -> on(Action.MIGRATE, node, r.pid(), "to " + r.to().word());
+            case ProcessRequest.CancelMove r -> on(Action.CANCEL, node, r.pid(), "");
+            case ProcessRequest.ChangeTerms r -> on(Action.CLASS, node, r.pid(), describe(r.change()));
+            case NodeRequest.ChangeAvailability r -> on(Action.of(r.order()), node, r.reason());
+            case NodeRequest.PlanDrain _ -> on(Action.DRAIN_PLAN, node, "");
+            case NodeRequest.PlanForbid r -> on(Action.KEY_PLAN, node, r.name());
+            case NodeRequest.ShowAccess _ -> on(Action.VIEW, node, "role");
+            case NodeRequest.ListPartners _ -> on(Action.VIEW, node, "partners");
+            case NodeRequest.ShowKeys _ -> on(Action.VIEW, node, "keys");
+            case NodeRequest.DismissLoss r -> on(Action.DISMISS, node, r.node());
+            case PolicyRequest.ChangePolicy r ->
+                on(
+                        Action.POLICY,
+                        node,
+                        r.changes().entrySet().stream()
+                                .map(c -> c.getKey() + "=" + c.getValue())
+                                .collect(Collectors.joining(" ")));
+            case PolicyRequest.OrderSite r ->
+                on(Action.SITE, node, r.order().name().toLowerCase(Locale.ROOT) + " " + r.site());
+            case PolicyRequest.Forbid r -> on(Action.KEY, node, (r.forbidden() ? "forbid " : "allow ") + r.name());
+            case JobOrder<?> r -> ofStep(node, r.forPart(r.job()));
+            case PartStep<?> r -> ofStep(node, r);
             case JobRequest.Free r -> on(Action.DRAIN, node, "free " + r.subject());
             case JobRequest.SlurmLimits r -> on(Action.NODE_REQUEST, node, "limits of job " + r.job());
             case JobRequest.ListJobs _, JobRequest.Identify _, JobRequest.Overview _, JobRequest.ListStored _ ->
                 on(Action.VIEW, node, "jobs");
             case JobRequest.Readiness _ -> on(Action.DRAIN_PLAN, node, "survey");
             case JobRequest.SurveySlurm _ -> on(Action.VIEW, node, "Slurm");
-            case JobRequest.Explain(JobRequest.Move move) -> on(Action.EXPLAIN, node, move.pid(), "job " + move.job());
-            case JobRequest.Migrate r ->
-                on(
-                        Action.MIGRATE,
-                        node,
-                        r.move().pid(),
-                        "job " + r.move().job() + " to " + r.move().to()
-                                + flag(r.move().nohup(), "nohup")
-                                + flag(r.move().resetsConnections(), "reset-connections"));
-            case JobRequest.Kill r -> on(Action.KILL, node, r.pid(), "job " + r.job() + " with signal " + r.signal());
             case JobRequest.Resolve r ->
                 on(Action.RESOLVE, node, (r.resumes() ? "resume" : "discard") + " job " + r.job());
-            case JobRequest.Drain(JobRequest.DrainOptions options, String reason) ->
+            case JobRequest.Drain(DrainOptions options, String reason) ->
                 on(
                         Action.DRAIN,
                         node,
@@ -100,39 +101,57 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                                         + flag(options.resetsConnections(), "reset-connections")
                                         + flag(options.hibernates(), "hibernate") + " " + reason)
                                 .strip());
-            case JobRequest.DrainPlan _, JobRequest.DrainState _, JobRequest.Unmanaged _ ->
+            case JobRequest.PlanJobDrain _, JobRequest.DrainState _, JobRequest.Unmanaged _ ->
                 on(Action.DRAIN_PLAN, node, "--jobs");
-            case JobRequest.Hibernate r ->
-                on(
-                        Action.HIBERNATE,
-                        node,
-                        r.pid(),
-                        "job " + r.job() + flag(r.nohup(), "nohup") + flag(r.resetsConnections(), "reset-connections"));
-            case JobRequest.Checkpoint r -> on(Action.HIBERNATE, node, r.pid(), "checkpoint of job " + r.job());
-            case JobRequest.Resume r ->
-                on(Action.RESUME, node, "job " + r.job() + " on " + r.to() + flag(r.acceptsChangedFiles(), "force"));
-            case JobRequest.CancelResume r -> on(Action.CANCEL, node, "job " + r.job());
-            case JobRequest.KillStored r ->
-                on(Action.KILL, node, "stored job " + r.job() + " with signal " + r.signal());
-            case JobRequest.CancelHandover r -> on(Action.CANCEL, node, r.pid(), "job " + r.job());
-            case JobRequest.HandOver r -> on(Action.NODE_REQUEST, node, "hand job " + r.job() + " over to " + r.to());
+            case JobRequest.HandOver r ->
+                on(Action.NODE_REQUEST, node, "hand job " + r.job() + " over to " + r.to().word());
             case JobRequest.StoreParts r ->
                 on(Action.NODE_REQUEST, node, "store the parts of Slurm job " + r.slurmId());
             case JobRequest.Preempt r -> on(Action.NODE_REQUEST, node, "preempt Slurm job " + r.slurmId());
-            case JobRequest.Reboot r ->
-                switch (r.step()) {
-                    case ORDER -> on(Action.REBOOT, node, PlainText.shortened(r.json(), MAX_ORDER_CHARS));
-                    case CANCEL -> on(Action.REBOOT, node, "--cancel");
-                    case RESTART -> on(Action.REBOOT, node, "run reboot.command");
-                    case STATUS -> on(Action.VIEW, node, "reboot");
-                    case RELEASE -> on(Action.REBOOT, node, "release the nodes that stored jobs keep");
-                    case PREVIEW, COPY, PROBE, CHECK, RESERVE -> on(Action.NODE_REQUEST, node, "a step of a reboot");
-                };
             case JobRequest.CheckStore r ->
                 r.reseals()
                         ? on(Action.KEY, node, "seal the stored jobs again")
                         : on(Action.VIEW, node, "checkpoint directory");
+            case RebootRequest.StartReboot r ->
+                on(
+                        Action.REBOOT,
+                        node,
+                        PlainText.shortened(ApiJson.write(r.order()).toString(), MAX_ORDER_CHARS));
+            case RebootRequest.CancelReboot _ -> on(Action.REBOOT, node, "--cancel");
+            case RebootRequest.RestartNode _ -> on(Action.REBOOT, node, "run reboot.command");
+            case RebootRequest.ShowReboot _ -> on(Action.VIEW, node, "reboot");
+            case RebootRequest.ReleaseRooms _ -> on(Action.REBOOT, node, "release the nodes that stored jobs keep");
+            case RebootRequest.PreviewReboot _,
+                    RebootRequest.CopyPlan _,
+                    RebootRequest.ProbeNode _,
+                    RebootRequest.CheckNode _,
+                    RebootRequest.ReserveNode _ -> on(Action.NODE_REQUEST, node, "a step of a reboot");
         };
+    }
+
+    private static Operation ofStep(String node, PartStep<?> step) {
+        String job = "job " + step.job();
+        return switch (step.action()) {
+            case JobAction.Explain _ -> on(Action.EXPLAIN, node, step.pid(), job);
+            case JobAction.Migrate a ->
+                on(Action.MIGRATE, node, step.pid(), job + " to " + a.to().word() + flags(a.options()));
+            case JobAction.Hibernate a -> on(Action.HIBERNATE, node, step.pid(), job + flags(a.options()));
+            case JobAction.Checkpoint _ -> on(Action.HIBERNATE, node, step.pid(), "checkpoint of " + job);
+            case JobAction.Resume a -> on(Action.RESUME, node, job + " on " + a.to().word() + flags(a.options()));
+            case JobAction.Signal a ->
+                on(
+                        Action.KILL,
+                        node,
+                        step.pid(),
+                        (step.isStored() ? "stored " : "") + job + " with signal " + a.signal());
+            case JobAction.Cancel _ -> on(Action.CANCEL, node, step.pid(), job);
+        };
+    }
+
+    private static String flags(JobOptions options) {
+        return flag(options.nohup(), "nohup")
+                + flag(options.resetsConnections(), "reset-connections")
+                + flag(options.acceptsChangedFiles(), "force");
     }
 
     private static String flag(boolean isSet, String name) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.fulcrum.runtime.member.socket.ApiJson;
+import org.fulcrum.runtime.cluster.json.ApiJson;
 import org.junit.jupiter.api.Test;
 
 class JobSnapshotTest {

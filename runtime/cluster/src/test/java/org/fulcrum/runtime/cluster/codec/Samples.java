@@ -11,6 +11,7 @@ import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.CallTraffic;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
@@ -28,12 +29,19 @@ import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.request.DrainOptions;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PartStep;
+import org.fulcrum.runtime.api.request.PolicyRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.Checkup;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
-import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
@@ -65,13 +73,18 @@ public final class Samples {
         all.put(
                 "ArchiveQuestion",
                 new ControlMessage.ArchiveQuestion(47, ArchiveRequests.Part.NODE_SAMPLES, 5, "n2", 6, 7));
-        all.put("DismissQuestion", new ControlMessage.DismissQuestion(48, "n2"));
+        all.put("DismissQuestion", ofRelease04(48, new NodeRequest.DismissLoss("n2")));
         all.put("ArchiveAnswer", new ControlMessage.ArchiveAnswer(49, 8, "H4sI"));
         all.put("ReportWish", new ControlMessage.ReportRequest());
-        all.put("ExplainQuestion", new ControlMessage.ExplainQuestion(7, 4711, Optional.of("best")));
+        all.put(
+                "ExplainQuestion",
+                ofRelease04(7, new ProcessRequest.ExplainProcess(4711, Optional.of(new Destination.Best()))));
         all.put(
                 "MoveQuestion",
-                new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withCpuMismatchAllowed()));
+                ofRelease04(
+                        8,
+                        new ProcessRequest.MigrateProcess(
+                                4711, new Destination.Node("n2"), MoveOrder.PLAIN.withCpuMismatchAllowed())));
 
         all.put("ReserveQuestion with offer", new ControlMessage.ReserveQuestion(9, request(3), offer()));
         all.put(
@@ -79,8 +92,11 @@ public final class Samples {
                 new ControlMessage.ReserveQuestion(9, request(3, MoveCause.LOAD), offer()));
         all.put(
                 "MoveQuestion with cause",
-                new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.automatic(motive(MoveCause.LOAD))));
-        all.put("Explained", new ControlMessage.ExplainAnswer(10, Verdict.of(List.of(BLOCKER), 5, 6.5)));
+                ofRelease04(
+                        8,
+                        new ProcessRequest.MigrateProcess(
+                                4711, new Destination.Node("n2"), MoveOrder.automatic(motive(MoveCause.LOAD)))));
+        all.put("Explained", new ControlMessage.ResultAnswer(10, Verdict.of(List.of(BLOCKER), 5, 6.5)));
         all.put(
                 "MailQuestion",
                 new ControlMessage.MailQuestion(
@@ -105,23 +121,28 @@ public final class Samples {
                 new ControlMessage.JobQuestion(
                         34, new JobOwner(1000, 100, 5, Collections.nCopies(32, -1L), List.of(7))));
         all.put("JobAnswer", new ControlMessage.JobAnswer(35, new JobTicket("10.0.0.2", 7801, "00")));
-        all.put("PolicyQuestion", new ControlMessage.PolicyQuestion(36, Map.of("automation", "manual")));
-        all.put("SiteQuestion", new ControlMessage.SiteQuestion(37, "b", SiteOrder.ATTACH));
-        all.put("ForbidQuestion", new ControlMessage.ForbidQuestion(38, "ann", true));
+        all.put("PolicyQuestion", ofRelease04(36, new PolicyRequest.ChangePolicy(Map.of("automation", "manual"))));
+        all.put("SiteQuestion", ofRelease04(37, new PolicyRequest.OrderSite("b", SiteOrder.ATTACH)));
+        all.put("ForbidQuestion", ofRelease04(38, new PolicyRequest.Forbid("ann", true)));
         all.put(
                 "PolicyAnswer",
                 new ControlMessage.PolicyAnswer(39, new ControlMessage.VersionedPolicy(3, "n2", "ann@n2", 5, "")));
-        all.put("ForbidPlanQuestion", new ControlMessage.ForbidPlanQuestion(50, "n3"));
-        all.put("ForbidPlanAnswer", new ControlMessage.ForbidPlanAnswer(51, List.of(KEY)));
+        all.put("ForbidPlanQuestion", ofRelease04(50, new NodeRequest.PlanForbid("n3")));
+        all.put("ForbidPlanAnswer", new ControlMessage.ResultAnswer(51, List.of(KEY)));
         all.put("ListsQuestion", new ControlMessage.ListsQuestion(52));
         all.put("ListsAnswer", new ControlMessage.ListsAnswer(53, report()));
         all.put(
                 "JobControlQuestion",
-                new ControlMessage.JobControlQuestion(
-                        54, new JobRequest.Migrate(new JobRequest.Move("j-a", 7, "n2", true, false, false), 9)));
-        all.put("JobControlAnswer", new ControlMessage.JobControlAnswer(55, "[]"));
-        all.put("KeysQuestion", new ControlMessage.KeysQuestion(40));
-        all.put("KeysAnswer", new ControlMessage.KeysAnswer(41, "00ff"));
+                ofRelease04(
+                        54,
+                        new PartStep<>(
+                                "j-a",
+                                7,
+                                new JobAction.Migrate(
+                                        new Destination.Node("n2"), new JobOptions(true, false, false, false, 9)))));
+        all.put("JobControlAnswer", new ControlMessage.JsonAnswer(55, "[]"));
+        all.put("KeysQuestion", ofRelease04(40, new NodeRequest.ShowKeys()));
+        all.put("KeysAnswer", new ControlMessage.ResultAnswer(41, "00ff"));
         all.put("CheckupQuestion", new ControlMessage.CheckupQuestion(44, 7800, 40000));
         all.put(
                 "CheckupAnswer",
@@ -132,31 +153,34 @@ public final class Samples {
                 "CommandsAnswer",
                 new ControlMessage.CommandsAnswer(43, List.of(new ProcessCommand(4711, 1000, "sleep 5"))));
         all.put("Accepted", new ControlMessage.MoveAccepted(11));
-        all.put("MoveEnded moved", new ControlMessage.MoveEnded(12, new MoveResult.Moved(COST)));
+        all.put("MoveEnded moved", new ControlMessage.ResultAnswer(12, new MoveResult.Moved(COST)));
         all.put(
                 "MoveEnded with warnings",
-                new ControlMessage.MoveEnded(12, new MoveResult.Moved(COST, List.of(Reason.warning("job-x", "y")))));
-        all.put("MoveEnded refused", new ControlMessage.MoveEnded(13, new MoveResult.Refused(List.of(BLOCKER))));
-        all.put("MoveEnded rolled back", new ControlMessage.MoveEnded(14, new MoveResult.RolledBack(BLOCKER)));
-        all.put("MoveEnded lost", new ControlMessage.MoveEnded(15, new MoveResult.Lost(BLOCKER)));
-        all.put("MoveEnded ended", new ControlMessage.MoveEnded(16, new MoveResult.Ended()));
+                new ControlMessage.ResultAnswer(12, new MoveResult.Moved(COST, List.of(Reason.warning("job-x", "y")))));
+        all.put("MoveEnded refused", new ControlMessage.ResultAnswer(13, new MoveResult.Refused(List.of(BLOCKER))));
+        all.put("MoveEnded rolled back", new ControlMessage.ResultAnswer(14, new MoveResult.RolledBack(BLOCKER)));
+        all.put("MoveEnded lost", new ControlMessage.ResultAnswer(15, new MoveResult.Lost(BLOCKER)));
+        all.put("MoveEnded ended", new ControlMessage.ResultAnswer(16, new MoveResult.Ended()));
 
         all.put("Reserved with offer", new ControlMessage.ReserveAnswer(17, reply(), offer()));
         all.put("Failed", new ControlMessage.ErrorAnswer(18, "not-yours", "process n1:4711 belongs to user 0"));
         all.put(
                 "StandingQuestion",
-                new ControlMessage.AvailabilityQuestion(19, NodeAvailability.Order.DRAIN, "new memory"));
+                ofRelease04(19, new NodeRequest.ChangeAvailability(NodeAvailability.Order.DRAIN, "new memory")));
         all.put(
                 "PolicyNews",
                 new ControlMessage.VersionedPolicy(3, "n2", "root@n2", 1_700_000_000_123L, "automation manual\n"));
-        all.put("PlanQuestion", new ControlMessage.PlanQuestion(20));
-        all.put("Stands", new ControlMessage.AvailabilityAnswer(21, availability()));
+        all.put("PlanQuestion", ofRelease04(20, new NodeRequest.PlanDrain()));
+        all.put("Stands", new ControlMessage.ResultAnswer(21, availability()));
         all.put(
                 "TermsQuestion",
-                new ControlMessage.TermsQuestion(
-                        23, 4711, new ProcessTerms.Change(Optional.of(ProcessTerms.Kind.OVERDUE), Optional.of(true))));
-        all.put("Termed", new ControlMessage.TermsAnswer(24, new ProcessTerms(ProcessTerms.Kind.URGENT, true)));
-        all.put("Planned", new ControlMessage.PlanAnswer(22, plan()));
+                ofRelease04(
+                        23,
+                        new ProcessRequest.ChangeTerms(
+                                4711,
+                                new ProcessTerms.Change(Optional.of(ProcessTerms.Kind.OVERDUE), Optional.of(true)))));
+        all.put("Termed", new ControlMessage.ResultAnswer(24, new ProcessTerms(ProcessTerms.Kind.URGENT, true)));
+        all.put("Planned", new ControlMessage.ResultAnswer(22, plan()));
         NodeReport withRounds = report().withActivities(move -> move.with(new Activity.Copy(2, 350, 25)));
         all.put("NodeReport with rounds", withRounds);
         all.put("ListsAnswer with rounds", new ControlMessage.ListsAnswer(53, withRounds));
@@ -165,20 +189,47 @@ public final class Samples {
         all.put("ListsAnswer with jobs", new ControlMessage.ListsAnswer(53, withJobs));
         all.put(
                 "MoveQuestion with timing",
-                new ControlMessage.MoveQuestion(8, 4711, "n2", MoveOrder.PLAIN.withTiming(new MoveTiming(200, 9_000))));
+                ofRelease04(
+                        8,
+                        new ProcessRequest.MigrateProcess(
+                                4711,
+                                new Destination.Node("n2"),
+                                MoveOrder.PLAIN.withTiming(new MoveTiming(200, 9_000)))));
         all.put(
                 "Explained with total time",
-                new ControlMessage.ExplainAnswer(
+                new ControlMessage.ResultAnswer(
                         10, Verdict.of(List.of(), 5, 6.5).withTotalMillis(70.5)));
-        all.put("CancelQuestion", new ControlMessage.CancelQuestion(56, 4711));
-        all.put("CancelAnswer", new ControlMessage.CancelAnswer(57, "n2"));
-        all.put("AccessQuestion", new ControlMessage.AccessQuestion(58));
-        all.put("AccessAnswer", new ControlMessage.AccessAnswer(59, new Access("al", "admin")));
-        all.put("PartnersQuestion", new ControlMessage.PartnersQuestion(60, true));
+        all.put("CancelQuestion", ofRelease04(56, new ProcessRequest.CancelMove(4711)));
+        all.put("CancelAnswer", new ControlMessage.ResultAnswer(57, "n2"));
+        all.put("AccessQuestion", ofRelease04(58, new NodeRequest.ShowAccess()));
+        all.put("AccessAnswer", new ControlMessage.ResultAnswer(59, new Access("al", "admin")));
+        all.put("PartnersQuestion", ofRelease04(60, new NodeRequest.ListPartners(true)));
         all.put(
                 "PartnersAnswer",
-                new ControlMessage.PartnersAnswer(61, List.of(new NodePartners("n1", "a", List.of("b"), true, false))));
+                new ControlMessage.ResultAnswer(61, List.of(new NodePartners("n1", "a", List.of("b"), true, false))));
+        all.put("RequestQuestion", new ControlMessage.RequestQuestion(62, new ProcessRequest.CancelMove(4711), false));
         return all;
+    }
+
+    private static ControlMessage ofRelease04(long id, NodeRequest<?> request) {
+        return new ControlMessage.RequestQuestion(id, request, true);
+    }
+
+    /** Returns the request whose result is a sample of {@link #all}. */
+    static NodeRequest<?> requestFor(String sample) {
+        return switch (sample.split(" ")[0]) {
+            case "Explained" -> new ProcessRequest.ExplainProcess(1, Optional.empty());
+            case "MoveEnded" -> PartStep.ofStored("j-a", new JobAction.Checkpoint());
+            case "Stands" -> new JobRequest.Drain(DrainOptions.CLOSE, "");
+            case "Termed" -> new ProcessRequest.ChangeTerms(1, ProcessTerms.Change.NONE);
+            case "Planned" -> new NodeRequest.PlanDrain();
+            case "ForbidPlanAnswer" -> new NodeRequest.PlanForbid("n3");
+            case "KeysAnswer" -> new NodeRequest.ShowKeys();
+            case "CancelAnswer" -> new ProcessRequest.CancelMove(1);
+            case "AccessAnswer" -> new NodeRequest.ShowAccess();
+            case "PartnersAnswer" -> new NodeRequest.ListPartners(true);
+            default -> throw new IllegalArgumentException(sample);
+        };
     }
 
     private static NodeAvailability availability() {

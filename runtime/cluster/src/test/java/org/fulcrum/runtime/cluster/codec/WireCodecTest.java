@@ -2,6 +2,7 @@ package org.fulcrum.runtime.cluster.codec;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,15 +10,19 @@ import com.sun.management.ThreadMXBean;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Random;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.cluster.json.RequestSamples;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
@@ -32,18 +37,27 @@ class WireCodecTest {
 
     private final WireCodec codec = new WireCodec();
 
-    private static byte[] golden(String name) throws IOException {
+    private static byte[] golden(String name) {
         Properties all = new Properties();
         try (InputStream in = WireCodecTest.class.getResourceAsStream("/wire/control.properties")) {
             all.load(new InputStreamReader(Objects.requireNonNull(in), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return HexFormat.of().parseHex(all.getProperty(name.replace(' ', '_'), ""));
+    }
+
+    private static List<byte[]> allGolden() {
+        return Samples.all().keySet().stream().map(WireCodecTest::golden).toList();
     }
 
     @Test
     void encodedMessagesHaveTheSameBytesAsInAllReleases() throws Exception {
         for (Map.Entry<String, ControlMessage> sample : Samples.all().entrySet()) {
-            byte[] encoded = codec.encode(sample.getValue());
+            byte[] encoded = sample.getValue() instanceof ControlMessage.ResultAnswer result
+                    ? codec.encodeAnswer(
+                            new ControlMessage.RequestQuestion(1, Samples.requestFor(sample.getKey()), true), result)
+                    : codec.encode(sample.getValue());
             byte[] expected = golden(sample.getKey());
             assertArrayEquals(
                     expected,
@@ -55,15 +69,12 @@ class WireCodecTest {
 
     @Test
     void everyMessageHasAGoldenSample() {
-        long kinds =
-                Samples.all().values().stream().map(Object::getClass).distinct().count();
-        assertEquals(51, kinds);
+        assertEquals(52, allGolden().stream().map(bytes -> bytes[0]).distinct().count());
     }
 
     @Test
     void messageWithMissingOrExtraBytesIsRefused() throws Exception {
-        for (ControlMessage message : Samples.all().values()) {
-            byte[] whole = codec.encode(message);
+        for (byte[] whole : allGolden()) {
             for (int length = 0; length < whole.length; length++) {
                 int cut = length;
                 assertThrows(WireException.class, () -> codec.decode(whole, 0, cut));
@@ -78,9 +89,12 @@ class WireCodecTest {
     void damagedMessageIsDecodedOrRefusedWithLittleMemory() throws Exception {
         Random random = new Random(TestRun.seed());
         ThreadMXBean memory = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        ControlMessage[] samples = Samples.all().values().toArray(ControlMessage[]::new);
+        List<byte[]> samples = allGolden();
+        for (byte[] sample : samples) { // the first message of a kind loads classes
+            codec.decode(sample, 0, sample.length);
+        }
         for (int i = 0; i < DAMAGED_MESSAGES; i++) {
-            byte[] bytes = codec.encode(samples[random.nextInt(samples.length)]);
+            byte[] bytes = samples.get(random.nextInt(samples.size())).clone();
             for (int changesLeft = 1 + random.nextInt(4); changesLeft > 0; changesLeft--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
@@ -131,8 +145,7 @@ class WireCodecTest {
     @Test
     void fieldsOfALaterVersionAreSkipped() throws Exception {
         Map<Byte, byte[]> latestByNumber = new HashMap<>();
-        for (ControlMessage message : Samples.all().values()) {
-            byte[] bytes = codec.encode(message);
+        for (byte[] bytes : allGolden()) {
             latestByNumber.merge(bytes[0], bytes, (a, b) -> a[1] >= b[1] ? a : b);
         }
         for (byte[] bytes : latestByNumber.values()) {
@@ -140,5 +153,27 @@ class WireCodecTest {
             later[1]++;
             assertEquals(codec.decode(bytes, 0, bytes.length), codec.decode(later, 0, later.length));
         }
+    }
+
+    @Test
+    void eachRequestOfRelease04CrossesInBothLayouts() throws Exception {
+        for (NodeRequest<?> request : RequestSamples.ofRelease04()) {
+            for (boolean isOfRelease04 : List.of(true, false)) {
+                ControlMessage question = new ControlMessage.RequestQuestion(5, request, isOfRelease04);
+                byte[] bytes = codec.encode(question);
+                assertEquals(question, codec.decode(bytes, 0, bytes.length));
+            }
+        }
+    }
+
+    @Test
+    void requestOfALaterReleaseKeepsItsNumberForTheAnswer() throws Exception {
+        byte[] bytes = golden("RequestQuestion");
+        bytes[14] = 'X';
+
+        assertEquals(
+                62,
+                assertInstanceOf(ControlMessage.UnreadableQuestion.class, codec.decode(bytes, 0, bytes.length))
+                        .id());
     }
 }

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.codec.Samples;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.ControlMessage.ReserveAnswer;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
-import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.security.Caller;
@@ -44,7 +44,7 @@ class NegotiationTest {
             collaborator(PeerRequestHandler.class),
             collaborator(PolicyOrders.class),
             collaborator(ArchiveRequests.class),
-            collaborator(JobRequest.Handler.class),
+            collaborator(JobRequestHandler.class),
             collaborator(AccessControl.class),
             collaborator(Peers.class),
             new MemberDirectory("a", false),
@@ -67,7 +67,7 @@ class NegotiationTest {
     private ReserveAnswer ask(ProtocolOffer offer) {
         CompletableFuture<ControlMessage.Answer> answer = new CompletableFuture<>();
         var question = new ControlMessage.ReserveQuestion(1, Samples.request(5), offer);
-        target.dispatch(Identity.node("a", "n1"), "", new Request(Caller.runtimeOf("n1"), question), answer::complete);
+        target.dispatch(Identity.node("a", "n1"), "", new Envelope(Caller.runtimeOf("n1"), question), answer::complete);
         return assertInstanceOf(ReserveAnswer.class, answer.join());
     }
 
@@ -114,7 +114,8 @@ class NegotiationTest {
     @Test
     void planOfADrainIsAcknowledgedBeforeItsWorkBegins() {
         CompletableFuture<ControlMessage.Answer> first = new CompletableFuture<>();
-        Request request = new Request(Caller.runtimeOf("n1"), new ControlMessage.PlanQuestion(1));
+        Envelope request = new Envelope(
+                Caller.runtimeOf("n1"), new ControlMessage.RequestQuestion(1, new NodeRequest.PlanDrain(), false));
         target.dispatch(Identity.node("a", "n1"), "", request, first::complete);
         assertInstanceOf(ControlMessage.MoveAccepted.class, first.join());
     }

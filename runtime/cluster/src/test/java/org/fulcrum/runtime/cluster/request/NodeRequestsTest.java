@@ -15,20 +15,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.codec.Samples;
 import org.fulcrum.runtime.cluster.codec.WireCodec;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.group.NodeAddress;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
+import org.fulcrum.runtime.cluster.message.Envelope;
 import org.fulcrum.runtime.cluster.message.ProtocolOffer;
-import org.fulcrum.runtime.cluster.message.Request;
 import org.fulcrum.runtime.cluster.message.RequestStream;
 import org.fulcrum.runtime.member.membership.FramedRequests;
 import org.fulcrum.runtime.move.rules.Reservation;
@@ -84,14 +87,14 @@ class NodeRequestsTest {
         try (StreamServer stopped = port("n2");
                 StreamServer restarted = port("n2")) {
             announce(stopped);
-            CompletableFuture<DrainPlan> plan = requests.planDrain("n2", ANN);
-            Request original;
+            CompletableFuture<DrainPlan> plan = requests.send("n2", new NodeRequest.PlanDrain(), ANN);
+            Envelope original;
             try (RequestStream first = connections.take()) {
                 original = codec.decodeRequest(first.receive());
                 announce(restarted);
             }
             try (RequestStream second = connections.take()) {
-                assertEquals(new Request(ANN, original.question()), codec.decodeRequest(second.receive()));
+                assertEquals(new Envelope(ANN, original.question()), codec.decodeRequest(second.receive()));
                 second.send(codec.encode(
                         new ControlMessage.ErrorAnswer(original.question().id(), "test", "restarted n2 answers")));
                 assertEquals("restarted n2 answers", failure(plan).getMessage());
@@ -103,7 +106,8 @@ class NodeRequestsTest {
     void acceptedQuestionIsNotRepeated() throws Exception {
         try (StreamServer port = port("n2")) {
             announce(port);
-            CompletableFuture<MoveResult> move = requests.move("n2", 100, "n3", MoveOrder.PLAIN, ANN);
+            CompletableFuture<MoveResult> move = requests.send(
+                    "n2", new ProcessRequest.MigrateProcess(100, new Destination.Node("n3"), MoveOrder.PLAIN), ANN);
             try (RequestStream stream = connections.take()) {
                 stream.send(codec.encode(new ControlMessage.MoveAccepted(
                         codec.decodeRequest(stream.receive()).question().id())));
@@ -117,8 +121,8 @@ class NodeRequestsTest {
     void questionIsNotSentToAnotherNodeAtTheSameAddress() throws Exception {
         try (StreamServer port = port("n9")) {
             announce(port);
-            String message =
-                    String.valueOf(failure(requests.planDrain("n2", ANN)).getMessage());
+            String message = String.valueOf(failure(requests.send("n2", new NodeRequest.PlanDrain(), ANN))
+                    .getMessage());
             assertTrue(message.endsWith("is spiffe://a/node/n9, which is not the expected node"), message);
             assertTrue(connections.isEmpty());
         }
@@ -130,7 +134,9 @@ class NodeRequestsTest {
         assertEquals(20_000, reserveTimeoutMillis(5, Optional.empty()));
         assertEquals(5_000, reserveTimeoutMillis(0, Optional.empty()));
         assertEquals(5_000, reserveTimeoutMillis(5, Samples.request(5).motive()));
-        assertEquals(5_000, OpenQuestions.timeoutMillis(new ControlMessage.PlanQuestion(3)));
+        assertEquals(
+                5_000,
+                OpenQuestions.timeoutMillis(new ControlMessage.RequestQuestion(3, new NodeRequest.PlanDrain(), false)));
     }
 
     private static long reserveTimeoutMillis(long moveId, Optional<MoveOrder.Motive> motive) {
@@ -182,6 +188,36 @@ class NodeRequestsTest {
 
             announce(port);
             assertTrue(requests.exchangesProgramsWith("n2"));
+        }
+    }
+
+    @Test
+    void nodeOfRelease04GetsItsOwnLayouts() throws Exception {
+        try (StreamServer port = port("n2")) {
+            announce(port, NodeRelease.V0_4);
+            CompletableFuture<String> target = requests.send("n2", new ProcessRequest.CancelMove(7), ANN);
+
+            try (RequestStream stream = connections.take()) {
+                var question = assertInstanceOf(
+                        ControlMessage.RequestQuestion.class,
+                        codec.decodeRequest(stream.receive()).question());
+                assertTrue(question.isOfRelease04());
+                stream.send(codec.encodeAnswer(question, new ControlMessage.ResultAnswer(question.id(), "n3")));
+                assertEquals("n3", target.get());
+            }
+        }
+    }
+
+    @Test
+    void nodeBeforeRelease04GetsNoRequest() throws Exception {
+        try (StreamServer port = port("n2")) {
+            announce(port, new NodeRelease(0, 3, 3, 3));
+
+            assertEquals(
+                    "node n2 runs release 0.3, which is too old for this request; upgrade it",
+                    failure(requests.send("n2", new NodeRequest.ShowKeys(), ANN))
+                            .getMessage());
+            assertTrue(connections.isEmpty());
         }
     }
 }

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.codec.Samples;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
+import org.fulcrum.runtime.cluster.json.RequestSamples;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.move.ScriptedEngine;
 import org.fulcrum.runtime.security.Credentials;
@@ -66,7 +70,12 @@ class PeerRightsTest {
     void siteMovesOnlyItsGuestsAndNotToAThirdSite(String site, String node, int pid, String to, String expected) {
         assertEquals(
                 expected,
-                result(Identity.node(site, node), new ControlMessage.MoveQuestion(1, pid, to, MoveOrder.PLAIN)));
+                result(
+                        Identity.node(site, node),
+                        new ControlMessage.RequestQuestion(
+                                1,
+                                new ProcessRequest.MigrateProcess(pid, Destination.parse(to), MoveOrder.PLAIN),
+                                false)));
     }
 
     @Test
@@ -82,8 +91,20 @@ class PeerRightsTest {
     }
 
     @Test
+    void everyKindOfRequestIsRefusedToAnotherSiteWithoutAGrant() {
+        for (NodeRequest<?> request : RequestSamples.ofRelease04()) {
+            assertEquals(
+                    "other-site", result(M1, new ControlMessage.RequestQuestion(1, request, false)), request::toString);
+        }
+    }
+
+    @Test
     void forbiddenNodeIsRefusedOnItsOpenConnection() {
         credentials.forbid(holder -> holder.name().equals("n2"));
-        assertEquals("forbidden", result(Identity.node("a", "n2"), new ControlMessage.PlanQuestion(1)));
+        assertEquals(
+                "forbidden",
+                result(
+                        Identity.node("a", "n2"),
+                        new ControlMessage.RequestQuestion(1, new NodeRequest.PlanDrain(), false)));
     }
 }

@@ -17,7 +17,7 @@ import org.fulcrum.runtime.cli.text.CommandException;
 import org.fulcrum.runtime.cli.text.ExitStatus;
 import org.fulcrum.runtime.cli.text.Tables;
 import org.fulcrum.runtime.cli.text.Verb;
-import org.fulcrum.runtime.member.socket.ApiJson;
+import org.fulcrum.runtime.cluster.json.ApiJson;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import picocli.CommandLine.Command;
 

@@ -24,10 +24,10 @@ import org.fulcrum.runtime.cli.text.Amount;
 import org.fulcrum.runtime.cli.text.Table;
 import org.fulcrum.runtime.cli.text.Tables;
 import org.fulcrum.runtime.cli.text.Verb;
+import org.fulcrum.runtime.cluster.json.ApiJson;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
-import org.fulcrum.runtime.member.socket.ApiJson;
 import org.jspecify.annotations.Nullable;
 
 /**

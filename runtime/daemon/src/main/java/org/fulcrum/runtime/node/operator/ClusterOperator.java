@@ -1,33 +1,22 @@
 package org.fulcrum.runtime.node.operator;
 
 import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.MoveOrder;
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.NodeLoss;
-import org.fulcrum.runtime.api.NodePartners;
+import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.api.readiness.NodeReadiness;
-import org.fulcrum.runtime.api.readiness.SurveyOperator;
-import org.fulcrum.runtime.api.reboot.Reboots;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PolicyRequest;
+import org.fulcrum.runtime.api.request.Query;
+import org.fulcrum.runtime.api.request.Request;
 import org.fulcrum.runtime.archive.LossSource;
 import org.fulcrum.runtime.archive.SiteArchive;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
@@ -35,13 +24,13 @@ import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.jobmanager.NodeJobs;
-import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
-import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;
+import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.member.membership.ClusterState;
 import org.fulcrum.runtime.member.membership.Membership;
 import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.move.Engine;
+import org.fulcrum.runtime.reboot.NodeReboots;
 import org.fulcrum.runtime.remotestart.JobConnections;
 import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.scheduling.JobHosts;
@@ -52,7 +41,7 @@ import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.slurm.node.NodeSlurm;
 
 /** Queries and commands of one user at this member. Each command goes to the node that carries it out. Thread-safe. */
-public class ClusterOperator implements SurveyOperator {
+public class ClusterOperator implements Operator {
     private static final long RECENT_MILLIS = 3_000;
 
     private final Caller caller;
@@ -129,43 +118,52 @@ public class ClusterOperator implements SurveyOperator {
     }
 
     @Override
-    public CompletableFuture<NodeLoss> dismissLoss(String node) {
-        return archive().dismiss(node, member.losses());
+    public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
+        return request.castPending(
+                switch (request) {
+                    case Query<R> query -> answer(node, query);
+                    case NodeRequest.DismissLoss r -> siteArchive().dismiss(r, member.losses());
+                    case PolicyRequest r ->
+                        at(node, name -> member.requests().changePolicy(name, r, caller))
+                                .thenApply(this::apply);
+                    // A host does not know the arguments of its guests.
+                    case NodeRequest.PlanDrain r ->
+                        ask(node, r)
+                                .thenApplyAsync(plan -> plan.withCommandsOf(snapshot()), Thread::startVirtualThread);
+                    case NodeRequest<R> r -> ask(node, r);
+                });
     }
 
-    @Override
-    public SiteArchive archive() {
+    private CompletableFuture<?> answer(Optional<String> node, Query<?> query) {
+        return switch (query) {
+            case Query.Events q -> siteArchive().events(q.since());
+            case Query.NodeSamples q -> siteArchive().nodeSamples(q.node());
+            case Query.ClusterSamples _ -> siteArchive().clusterSamples();
+            case Query.PastAt q -> siteArchive().pastAt(q.time());
+            case Query.AllPartners _ ->
+                at(node, name -> runAsync(() -> PartnerSurvey.ofAllSites(member.membership(), name, caller)));
+            case Query.PlanSwitchOff q -> at(node, name -> new SwitchOffQueries(this, name).plan(q.drain()));
+            case Query.ShowSwitchOff _ -> at(node, name -> new SwitchOffQueries(this, name).state());
+            case Query.ProgressAfter q ->
+                ask(node, q.request())
+                        .thenApply(status ->
+                                JobJson.read(status, NodeReboots.Status.class).toProgress());
+        };
+    }
+
+    private <R> CompletableFuture<R> ask(Optional<String> node, NodeRequest<R> request) {
+        return at(node, name -> member.requests().send(name, request, caller));
+    }
+
+    private SiteArchive siteArchive() {
         return new SiteArchive(member.membership(), view);
     }
 
-    @Override
-    public CompletableFuture<Verdict> explain(ProcessKey process, Destination to) {
-        return explain(process, Optional.of(to));
-    }
-
-    /** Runs preflight. Without a target, runs only the checks that do not depend on the target. */
-    public CompletableFuture<Verdict> explain(ProcessKey process, Optional<Destination> to) {
-        return member.requests().explain(process.home(), process.pid(), to.map(Destination::word), caller);
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> move(ProcessKey process, Destination to, MoveOrder order) {
-        return member.requests().move(process.home(), process.pid(), to.word(), order, caller);
-    }
-
-    @Override
-    public CompletableFuture<String> cancel(ProcessKey process) {
-        return member.requests().cancelMove(process.home(), process.pid(), caller);
-    }
-
-    @Override
-    public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
-        return member.requests().changeTerms(process.home(), process.pid(), change, caller);
-    }
-
-    @Override
-    public CompletableFuture<ProcessKey> adopt(int pid) {
-        return adopt(pid, ProcessTerms.Change.NONE);
+    private PolicySnapshot apply(VersionedPolicy changed) {
+        PolicyKeeper policy = member.membership().policy();
+        policy.receive(changed);
+        member.clusterState().markChanged();
+        return policy.snapshot();
     }
 
     /** Makes a running process a managed process, with these changes to its terms. */
@@ -185,83 +183,22 @@ public class ClusterOperator implements SurveyOperator {
         return engine.register(pid, caller.actingUid(owner), terms);
     }
 
-    @Override
-    public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
-        return member.requests().changeAvailability(node, order, reason, caller);
+    private <T> CompletableFuture<T> at(Optional<String> node, Function<String, CompletableFuture<T>> request) {
+        return node.or(this::defaultNode)
+                .map(request)
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new OperatorException("no-node", "no node of the local site is known")));
     }
 
-    @Override
-    public CompletableFuture<DrainPlan> drainPlan(String node) {
-        // A host does not know the arguments of its guests.
-        return member.requests()
-                .planDrain(node, caller)
-                .thenApplyAsync(plan -> plan.withCommandsOf(snapshot()), Thread::startVirtualThread);
-    }
-
-    @Override
-    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
-        return orderPolicy(node -> member.requests().changePolicy(node, changes, caller));
-    }
-
-    @Override
-    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
-        return orderPolicy(node -> member.requests().orderSite(node, site, order, caller));
-    }
-
-    /** Lets all nodes of the site refuse the certificates of a node or person, or accept them again. */
-    public CompletableFuture<PolicySnapshot> forbid(String name, boolean forbidden) {
-        return orderPolicy(node -> member.requests().forbid(node, name, forbidden, caller));
-    }
-
-    @Override
-    public CompletableFuture<Access> access() {
-        return atOneNode(node -> member.requests().access(node, caller));
-    }
-
-    @Override
-    public CompletableFuture<List<NodePartners>> partners() {
-        return atOneNode(node -> runAsync(() -> PartnerSurvey.ofAllSites(member.membership(), node, caller)));
-    }
-
-    @Override
-    public CompletableFuture<NodeReadiness> survey(String node) {
-        return DaemonSurvey.askNode(new SiteJobAccess(member.membership(), view, ""), node, List.of());
-    }
-
-    @Override
-    public Jobs jobs() {
-        return new JobOperator(new SiteJobAccess(member.membership(), view, ""));
-    }
-
-    @Override
-    public Reboots reboots() {
-        return new RebootOperator(request -> atOneNode(node -> member.requests().askAboutJobs(node, request, caller)));
-    }
-
-    /**
-     * Sends a request to this node. An observer uses the first node that has recent news, so its orders build on each
-     * other.
-     */
-    private <T> CompletableFuture<T> atOneNode(Function<String, CompletableFuture<T>> request) {
-        Optional<String> node = member.nodeParts().isPresent()
+    /** Returns this node. An observer uses the first node that has recent news, so its orders build on each other. */
+    private Optional<String> defaultNode() {
+        return member.nodeParts().isPresent()
                 ? Optional.of(member.self())
                 : member.membership().otherNodesOfSite().stream()
                         .min(Comparator.comparingLong(
                                         (MemberTable.Row<NodeReport> row) -> Math.max(row.ageMillis(), RECENT_MILLIS))
                                 .thenComparing(MemberTable.Row::name))
                         .map(MemberTable.Row::name);
-        return node.map(request)
-                .orElseGet(() -> CompletableFuture.failedFuture(
-                        new OperatorException("no-node", "no node of the local site is known")));
-    }
-
-    private CompletableFuture<PolicySnapshot> orderPolicy(Function<String, CompletableFuture<VersionedPolicy>> order) {
-        return atOneNode(order).thenApply(changed -> {
-            PolicyKeeper policy = member.membership().policy();
-            policy.receive(changed);
-            member.clusterState().markChanged();
-            return policy.snapshot();
-        });
     }
 
     /** Runs a request on a new thread, because the request may block. */

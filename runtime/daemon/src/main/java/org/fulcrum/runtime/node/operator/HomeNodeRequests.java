@@ -253,6 +253,8 @@ public final class HomeNodeRequests implements PeerRequestHandler {
         return switch (to) {
             case Destination.Home home -> new BestNode.Choice(Optional.of(inputs.self()), "");
             case Destination.Node node -> new BestNode.Choice(Optional.of(node.name()), "");
+            case Destination.Storage _ ->
+                throw new OperatorException("unknown-node", "only a whole job can be stored; see `fulcrum hibernate`");
             case Destination.Best best ->
                 BestNode.choose(
                         currentNode(process),

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodePartners;
+import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
@@ -28,7 +29,7 @@ final class PartnerSurvey {
     static List<NodePartners> ofAllSites(Membership membership, String gate, Caller caller) {
         NodeRequests requests = membership.controlPlane().requests();
         CompletableFuture<List<NodePartners>> foreign =
-                requests.partners(gate, true, caller).exceptionally(_ -> List.of());
+                requests.send(gate, new NodeRequest.ListPartners(true), caller).exceptionally(_ -> List.of());
         List<NodePartners> all = new ArrayList<>();
         for (List<MemberTable.Row<NodeReport>> batch : nodes(membership, true)
                 .gather(Gatherers.windowFixed(MAX_ASKED_AT_ONCE))
@@ -61,7 +62,7 @@ final class PartnerSurvey {
     private static List<NodePartners> ask(
             NodeRequests requests, List<MemberTable.Row<NodeReport>> nodes, Caller caller, long timeoutMillis) {
         List<CompletableFuture<List<NodePartners>>> answers = nodes.stream()
-                .map(row -> requests.partners(row.name(), false, caller)
+                .map(row -> requests.send(row.name(), new NodeRequest.ListPartners(false), caller)
                         .thenApply(answer -> answer.stream()
                                 .filter(own -> own.node().equals(row.name())
                                         && own.site().equals(row.report().site()))

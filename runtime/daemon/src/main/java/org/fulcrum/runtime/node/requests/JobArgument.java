@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.order.FoundJob;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
@@ -108,7 +108,7 @@ record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<Proce
                 .orElseThrow(() -> new OperatorException(
                         "bad-request",
                         "'" + text + "' is neither the id of a job, nor slurm/ID, nor PID, nor NODE:PID"));
-        return site.ask(process.home(), new JobRequest.Identify(process.pid())).getAsString();
+        return site.ask(process.home(), new JobRequest.Identify(process.pid()));
     }
 
     /**

@@ -2,7 +2,8 @@ package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonObject;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.DrainOptions;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 
 /** Handles the requests of {@code drain --jobs}, by asking the drained node. */
@@ -10,15 +11,12 @@ record JobDrainVerbs(SiteJobAccess site, RequestFields fields) {
     JsonObject drain() throws OperatorException {
         return LocalReplies.ok(
                 "standing",
-                SnapshotJson.availability(LocalReplies.await(site.requests()
-                        .drainJobs(
-                                fields.text("node"),
-                                new JobRequest.Drain(drainOptions(), fields.textOrEmpty("reason")),
-                                site.view().reader()))));
+                SnapshotJson.availability(LocalReplies.await(site.send(
+                        fields.text("node"), new JobRequest.Drain(drainOptions(), fields.textOrEmpty("reason"))))));
     }
 
     JsonObject plan() throws OperatorException {
-        return ask("plan", new JobRequest.DrainPlan(drainOptions(), fields.texts("rebootOrder")));
+        return ask("plan", new JobRequest.PlanJobDrain(drainOptions(), fields.texts("rebootOrder")));
     }
 
     JsonObject state() throws OperatorException {
@@ -29,12 +27,12 @@ record JobDrainVerbs(SiteJobAccess site, RequestFields fields) {
         return ask("unmanaged", new JobRequest.Unmanaged());
     }
 
-    private JsonObject ask(String name, JobRequest request) throws OperatorException {
-        return LocalReplies.ok(name, site.ask(fields.text("node"), request));
+    private JsonObject ask(String name, JobRequest<?> request) throws OperatorException {
+        return LocalReplies.withResult(name, site.ask(fields.text("node"), request));
     }
 
-    private JobRequest.DrainOptions drainOptions() throws OperatorException {
-        return new JobRequest.DrainOptions(
+    private DrainOptions drainOptions() throws OperatorException {
+        return new DrainOptions(
                 fields.numberOrZero("deadlineSeconds"),
                 fields.flag("nohup"),
                 fields.flag("hibernate"),

@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.JobOrder;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
+import org.fulcrum.runtime.api.request.JobOrder;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.order.FoundJob;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
@@ -18,8 +21,17 @@ import org.fulcrum.runtime.jobmanager.survey.JobRow;
 /** Turns the requests of commands for one job into orders, and sends them to their leaders. */
 record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields, MoveReply reply) {
 
-    private <R> CompletableFuture<R> send(JobOrder<R> order) {
-        return reply.operator().jobs().send(order);
+    private <R> CompletableFuture<R> send(JobKey job, boolean isForAllParts, JobAction<R> action) {
+        return reply.operator().jobs().send(new JobOrder<>(job, isForAllParts, action));
+    }
+
+    private JobOptions options() throws OperatorException {
+        return new JobOptions(
+                fields.flag("nohup"),
+                fields.flag("allowCpuMismatch"),
+                fields.flag("resetConnections"),
+                fields.flag("force"),
+                MoveReply.pauseMillis(fields));
     }
 
     /** This node leads if no home has the job's processes. */
@@ -28,14 +40,13 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
     }
 
     JsonObject explain() throws OperatorException {
-        JobOrder.Explain order = new JobOrder.Explain(
-                keyOf(site.knownJob(name.id())),
-                name.isWholeJob(),
-                fields.textOrEmpty("to"),
-                fields.flag("nohup"),
-                fields.flag("allowCpuMismatch"),
-                fields.flag("resetConnections"));
-        return LocalReplies.ok("verdict", SnapshotJson.verdict(LocalReplies.awaitEnd(send(order))));
+        JobKey job = keyOf(site.knownJob(name.id()));
+        Optional<Destination> to =
+                fields.optionalText("to").filter(word -> !word.isEmpty()).map(Destination::parse);
+        return LocalReplies.ok(
+                "verdict",
+                SnapshotJson.verdict(
+                        LocalReplies.awaitEnd(send(job, name.isWholeJob(), new JobAction.Explain(to, options())))));
     }
 
     JsonObject migrate() throws OperatorException, IOException {
@@ -49,14 +60,7 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
                             + job.parts().getLast().name());
         }
         return await(
-                job,
-                send(new JobOrder.Migrate(
-                        job.key(),
-                        fields.text("to"),
-                        fields.flag("nohup"),
-                        fields.flag("allowCpuMismatch"),
-                        MoveReply.pauseMillis(fields),
-                        fields.flag("resetConnections"))));
+                job, send(job.key(), false, new JobAction.Migrate(Destination.parse(fields.text("to")), options())));
     }
 
     /**
@@ -66,10 +70,7 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
     JsonObject hibernate() throws OperatorException, IOException {
         FoundJob job = FoundJob.withParts(site.knownJob(Job.wholeId(name.id())), site);
         if (!job.partsToStore().isEmpty()) {
-            return await(
-                    job.first(),
-                    send(new JobOrder.Hibernate(
-                            keyOf(job.first()), true, fields.flag("nohup"), fields.flag("resetConnections"))));
+            return await(job.first(), send(keyOf(job.first()), true, new JobAction.Hibernate(options())));
         }
         JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(job.first().id()));
         answer.addProperty("accepted", true);
@@ -79,7 +80,7 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
     JsonObject checkpoint() throws OperatorException, IOException {
         JobRow job = site.knownJob(name.id());
         FoundJob.requireLiving(job);
-        return await(job, send(new JobOrder.Checkpoint(job.key())));
+        return await(job, send(job.key(), false, new JobAction.Checkpoint()));
     }
 
     /** Checks the job here too, because a caller that does not wait may miss the leader's refusal. */
@@ -88,12 +89,10 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
         List<JobRow> unusedParts = job.partsToResume();
         return await(
                 job.first(),
-                send(new JobOrder.Resume(
+                send(
                         keyOf(job.first()),
                         name.isWholeJob(),
-                        fields.text("to"),
-                        fields.flag("force"),
-                        fields.flag("allowCpuMismatch"))));
+                        new JobAction.Resume(Destination.parse(fields.text("to")), options())));
     }
 
     private JsonObject await(JobRow job, CompletableFuture<MoveResult> result) throws OperatorException, IOException {
@@ -107,15 +106,16 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
 
     JsonObject kill() throws OperatorException {
         JobKey job = keyOf(site.knownJob(name.id()));
-        int count =
-                LocalReplies.awaitEnd(send(new JobOrder.Signal(job, name.isWholeJob(), fields.numberOrZero("signal"))));
+        int count = LocalReplies.awaitEnd(
+                send(job, name.isWholeJob(), new JobAction.Signal(fields.numberOrZero("signal"))));
         JsonObject answer = LocalReplies.ok("processes", new JsonPrimitive(count));
         answer.addProperty("job", job.id());
         return answer;
     }
 
     JsonObject cancel() throws OperatorException {
-        JobOrder.Cancel order = new JobOrder.Cancel(keyOf(site.knownJob(name.id())), name.isWholeJob());
-        return LocalReplies.ok("to", new JsonPrimitive(LocalReplies.awaitEnd(send(order))));
+        JobKey job = keyOf(site.knownJob(name.id()));
+        return LocalReplies.ok(
+                "to", new JsonPrimitive(LocalReplies.awaitEnd(send(job, name.isWholeJob(), new JobAction.Cancel()))));
     }
 }

@@ -1,9 +1,10 @@
 package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.util.List;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 
@@ -35,7 +36,8 @@ record JobResolution(SiteJobAccess site, JobArgument name, RequestFields fields)
         }
         JsonObject answer = LocalReplies.ok(
                 "node",
-                site.ask(frozen.size() == 1 ? frozen.getFirst() : site.self(), new JobRequest.Resolve(id, resumes)));
+                new JsonPrimitive(site.ask(
+                        frozen.size() == 1 ? frozen.getFirst() : site.self(), new JobRequest.Resolve(id, resumes))));
         answer.addProperty("job", id);
         return answer;
     }

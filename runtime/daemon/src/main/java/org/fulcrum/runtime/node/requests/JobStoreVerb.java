@@ -7,7 +7,8 @@ import com.google.gson.JsonPrimitive;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.JsonText;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
 
@@ -16,19 +17,15 @@ record JobStoreVerb(ClusterOperator.MemberParts member, SiteJobAccess site, Requ
     /** Asks all nodes about the checkpoint directory, or lets one node seal all jobs with its newest key. */
     JsonObject check() throws OperatorException {
         boolean reseals = fields.flag("reseal");
-        List<CompletableFuture<String>> answers = (reseals
+        List<CompletableFuture<JsonText>> answers = (reseals
                         ? List.of(site.storingNode())
                         : site.siteJobs().storingNodes())
                 .stream()
-                        .map(node -> site.requests()
-                                .askAboutJobs(
-                                        node,
-                                        new JobRequest.CheckStore(reseals),
-                                        site.view().reader()))
+                        .map(node -> site.send(node, new JobRequest.CheckStore(reseals)))
                         .toList();
         JsonArray reports = new JsonArray();
-        for (CompletableFuture<String> answer : answers) {
-            reports.add(JsonParser.parseString(LocalReplies.awaitEnd(answer)));
+        for (CompletableFuture<JsonText> answer : answers) {
+            reports.add(JsonParser.parseString(LocalReplies.awaitEnd(answer).text()));
         }
         return LocalReplies.ok("nodes", reports);
     }

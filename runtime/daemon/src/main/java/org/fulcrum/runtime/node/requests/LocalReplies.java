@@ -3,6 +3,7 @@ package org.fulcrum.runtime.node.requests;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.cluster.json.RequestJson;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
@@ -76,5 +78,10 @@ final class LocalReplies {
             answer.add("warnings", new JsonArray());
         }
         answer.getAsJsonArray("warnings").add(line);
+    }
+
+    /** Returns a successful answer with the JSON of a request's result. */
+    static JsonObject withResult(String name, Object result) {
+        return ok(name, JsonParser.parseString(RequestJson.writeResult(result)));
     }
 }

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.request.ProcessRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.job.Protection;
@@ -354,8 +355,11 @@ public final class LocalVerbs implements VerbHandler {
 
     private JsonObject explain(ClusterOperator operator, RequestFields fields) throws OperatorException {
         Optional<Destination> to = fields.optionalText("to").map(Destination::parse);
+        ProcessKey process = process(fields);
         return LocalReplies.ok(
-                "verdict", SnapshotJson.verdict(LocalReplies.await(operator.explain(process(fields), to))));
+                "verdict",
+                SnapshotJson.verdict(LocalReplies.await(
+                        operator.sendTo(process.home(), new ProcessRequest.ExplainProcess(process.pid(), to)))));
     }
 
     static MoveOrder moveOrder(RequestFields fields) throws OperatorException {

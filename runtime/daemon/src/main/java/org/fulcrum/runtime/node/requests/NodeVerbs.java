@@ -1,7 +1,6 @@
 package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import java.util.List;
 import java.util.Locale;
@@ -11,11 +10,13 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.input.node.NodeIndex;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.node.operator.ClusterOperator;
+import org.fulcrum.runtime.reboot.NodeReboots;
 import org.fulcrum.runtime.security.Caller;
 
 /**
@@ -114,12 +115,12 @@ final class NodeVerbs {
     /** Passes a request about a rolling reboot to the runtime of this node, which checks and audits it. */
     static JsonObject reboot(ClusterOperator.MemberParts member, RequestFields fields, Caller caller)
             throws OperatorException {
-        JobRequest.Reboot.Step step = switch (fields.text("step")) {
-            case "order" -> JobRequest.Reboot.Step.ORDER;
-            case "preview" -> JobRequest.Reboot.Step.PREVIEW;
-            case "status" -> JobRequest.Reboot.Step.STATUS;
-            case "cancel" -> JobRequest.Reboot.Step.CANCEL;
-            case "release" -> JobRequest.Reboot.Step.RELEASE;
+        RebootRequest<?> request = switch (fields.text("step")) {
+            case "order" -> new RebootRequest.StartReboot(rebootOrder(fields));
+            case "preview" -> new RebootRequest.PreviewReboot(rebootOrder(fields));
+            case "status" -> new RebootRequest.ShowReboot(true);
+            case "cancel" -> new RebootRequest.CancelReboot(true);
+            case "release" -> new RebootRequest.ReleaseRooms(fields.textOrEmpty("order"));
             default ->
                 throw new OperatorException(
                         "bad-request", "\"step\" must be order, preview, status, cancel or release");
@@ -127,13 +128,12 @@ final class NodeVerbs {
         if (member.nodeParts().isEmpty()) {
             throw new OperatorException("no-node", "this member is an observer; ask a node that runs processes");
         }
-        JobRequest request =
-                new JobRequest.Reboot(step, fields.optionalText("order").orElse(""));
-        return LocalReplies.ok(
-                "reboot",
-                JsonParser.parseString(LocalReplies.awaitAtMost(
-                                member.requests().askAboutJobs(member.self(), request, caller), Long.MAX_VALUE)
-                        .orElseThrow()));
+        return LocalReplies.withResult(
+                "reboot", LocalReplies.awaitEnd(member.requests().send(member.self(), request, caller)));
+    }
+
+    static RebootOrder rebootOrder(RequestFields fields) throws OperatorException {
+        return NodeReboots.orderIn(fields.textOrEmpty("order"));
     }
 
     static SiteOrder siteOrder(String word) throws OperatorException {

@@ -15,6 +15,8 @@ import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PolicyRequest;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.input.file.TextFile;
 import org.fulcrum.runtime.member.access.AuditFilter;
@@ -46,7 +48,9 @@ record SecurityVerbs(ClusterOperator.MemberParts member, AuditLog auditLog) {
         JsonObject json = new JsonObject();
         json.addProperty("name", node);
         try {
-            json.addProperty("fingerprint", LocalReplies.await(member.requests().keyFingerprint(node, caller)));
+            json.addProperty(
+                    "fingerprint",
+                    LocalReplies.await(member.requests().send(node, new NodeRequest.ShowKeys(), caller)));
         } catch (OperatorException silent) {
             json.addProperty("error", silent.getMessage());
         }
@@ -60,7 +64,7 @@ record SecurityVerbs(ClusterOperator.MemberParts member, AuditLog auditLog) {
         boolean isNew = forbids && !member.membership().policy().forbidden().contains(name);
         // A snapshot with arguments could wait for the very node that must be cut off.
         ClusterSnapshot before = member.membership().knownSnapshot(report -> report);
-        LocalReplies.await(operator.forbid(name, forbids));
+        LocalReplies.await(operator.sendToSite(new PolicyRequest.Forbid(name, forbids)));
         JsonObject answer = LocalReplies.ok("forbidden", forbiddenNames());
         if (isNew) {
             answer.add("ended", programsEndedWith(name, before, operator.caller()));
@@ -118,7 +122,7 @@ record SecurityVerbs(ClusterOperator.MemberParts member, AuditLog auditLog) {
     /** Adds the answer of one node to {@code keys}. Returns the error if the node gives no answer. */
     private Optional<String> collect(String node, String name, Caller caller, Set<ProcessKey> keys) {
         try {
-            keys.addAll(LocalReplies.await(member.requests().planForbid(node, name, caller)));
+            keys.addAll(LocalReplies.await(member.requests().send(node, new NodeRequest.PlanForbid(name), caller)));
             return Optional.empty();
         } catch (OperatorException silent) {
             return Optional.of(String.valueOf(silent.getMessage()));

@@ -1,50 +1,33 @@
 package org.fulcrum.runtime.node.ssh;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.fulcrum.runtime.api.Access;
-import org.fulcrum.runtime.api.Archive;
-import org.fulcrum.runtime.api.ClusterSample;
+import java.util.function.Function;
 import org.fulcrum.runtime.api.ClusterSnapshot;
-import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.EventList;
-import org.fulcrum.runtime.api.Jobs;
-import org.fulcrum.runtime.api.MoveOrder;
-import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.NodeLoss;
-import org.fulcrum.runtime.api.NodePartners;
-import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.api.PolicySnapshot;
-import org.fulcrum.runtime.api.ProcessKey;
-import org.fulcrum.runtime.api.ProcessTerms;
-import org.fulcrum.runtime.api.SiteOrder;
-import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.connection.Connection;
-import org.fulcrum.runtime.api.job.JobSnapshot;
-import org.fulcrum.runtime.api.readiness.NodeReadiness;
-import org.fulcrum.runtime.api.reboot.Reboots;
+import org.fulcrum.runtime.api.request.Request;
+import org.fulcrum.runtime.cluster.json.ApiJson;
+import org.fulcrum.runtime.cluster.json.RequestJson;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.member.socket.ApiJson;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import org.fulcrum.runtime.member.socket.NoNodeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A console's connection to the local socket of a node, through ssh. */
-public final class SshConnection implements Connection, Archive {
+public final class SshConnection implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(SshConnection.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -57,7 +40,7 @@ public final class SshConnection implements Connection, Archive {
     private SshConnection(String login, SshTunnel tunnel) throws OperatorException {
         this.login = login;
         this.tunnel = tunnel;
-        this.latest = ask("snapshot", Map.of(), ClusterSnapshot.class);
+        this.latest = askForSnapshot();
     }
 
     /** Logs in with an ssh program, and reads the first snapshot. */
@@ -82,7 +65,7 @@ public final class SshConnection implements Connection, Archive {
         boolean answered = true;
         while (!closed) {
             try {
-                ClusterSnapshot next = ask("snapshot", Map.of(), ClusterSnapshot.class);
+                ClusterSnapshot next = askForSnapshot();
                 latest = next;
                 answered = true;
                 listeners.forEach(listener -> listener.accept(next));
@@ -96,7 +79,11 @@ public final class SshConnection implements Connection, Archive {
         }
     }
 
-    private <T> T ask(String call, Map<String, ?> fields, Class<T> type) throws OperatorException {
+    private ClusterSnapshot askForSnapshot() throws OperatorException {
+        return ask("snapshot", Map.of(), json -> ApiJson.read(json, ClusterSnapshot.class));
+    }
+
+    private <T> T ask(String call, Map<String, ?> fields, Function<JsonElement, T> reader) throws OperatorException {
         JsonObject request = ApiJson.write(fields).getAsJsonObject();
         request.addProperty("verb", "console");
         request.addProperty("call", call);
@@ -106,7 +93,7 @@ public final class SshConnection implements Connection, Archive {
                 throw new OperatorException(
                         answer.get("code").getAsString(), answer.get("message").getAsString());
             }
-            return ApiJson.read(answer.get("value"), type);
+            return reader.apply(answer.get("value"));
         } catch (NoNodeException noTunnel) {
             throw new OperatorException(
                     "no-login", "the ssh connection to " + login + " has ended; start the console again");
@@ -121,16 +108,23 @@ public final class SshConnection implements Connection, Archive {
         }
     }
 
-    <T> CompletableFuture<T> call(String call, Map<String, ?> fields, Class<T> type) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return ask(call, fields, type);
-                    } catch (OperatorException refused) {
-                        throw new CompletionException(refused);
-                    }
-                },
-                Thread::startVirtualThread);
+    @Override
+    public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
+        return Answers.onNewThread(
+                () -> RequestJson.readResult(request, resultOf(node, request).toString()));
+    }
+
+    private JsonElement resultOf(Optional<String> node, Request<?> request) throws OperatorException {
+        Map<String, String> fields = new HashMap<>(Map.of("request", RequestJson.write(request)));
+        node.ifPresent(name -> fields.put("node", name));
+        try {
+            return ask("request", fields, json -> json);
+        } catch (OperatorException refused) {
+            if (!refused.code().equals("unknown-verb")) {
+                throw refused;
+            }
+            return new Release04Login((call, old) -> ask(call, old, json -> json)).resultOf(node.orElse(""), request);
+        }
     }
 
     @Override
@@ -142,119 +136,6 @@ public final class SshConnection implements Connection, Archive {
     public Subscription subscribe(Consumer<ClusterSnapshot> listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
-    }
-
-    @Override
-    public CompletableFuture<Verdict> explain(ProcessKey process, Destination to) {
-        return call("explain", Map.of("process", process.toString(), "to", to.word()), Verdict.class);
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> move(ProcessKey process, Destination to, MoveOrder order) {
-        return call(
-                "migrate",
-                Map.of("process", process.toString(), "to", to.word(), "allowCpuMismatch", order.allowsCpuMismatch()),
-                MoveResult.class);
-    }
-
-    @Override
-    public CompletableFuture<String> cancel(ProcessKey process) {
-        return call("cancel", Map.of("process", process.toString()), String.class);
-    }
-
-    @Override
-    public CompletableFuture<ProcessTerms> changeTerms(ProcessKey process, ProcessTerms.Change change) {
-        Map<String, Object> fields = new HashMap<>(Map.of("process", process.toString()));
-        change.kind().ifPresent(kind -> fields.put("class", kind.word()));
-        change.automatic().ifPresent(on -> fields.put("auto", on));
-        change.otherSites().ifPresent(on -> fields.put("others", on));
-        return call("terms", fields, ProcessTerms.class);
-    }
-
-    @Override
-    public CompletableFuture<ProcessKey> adopt(int pid) {
-        return CompletableFuture.failedFuture(new OperatorException(
-                "observer", "a console runs no processes; run `fulcrum adopt` on the node of the process"));
-    }
-
-    @Override
-    public CompletableFuture<NodeAvailability> orderNode(String node, NodeAvailability.Order order, String reason) {
-        return call("standing", Map.of("node", node, "order", order, "reason", reason), NodeAvailability.class);
-    }
-
-    @Override
-    public CompletableFuture<DrainPlan> drainPlan(String node) {
-        return call("drain-plan", Map.of("node", node), DrainPlan.class);
-    }
-
-    @Override
-    public CompletableFuture<PolicySnapshot> changePolicy(Map<String, String> changes) {
-        return call("policy", Map.of("changes", changes), PolicySnapshot.class);
-    }
-
-    @Override
-    public CompletableFuture<PolicySnapshot> orderSite(String site, SiteOrder order) {
-        return call("site", Map.of("site", site, "order", order), PolicySnapshot.class);
-    }
-
-    @Override
-    public CompletableFuture<NodeLoss> dismissLoss(String node) {
-        return call("dismiss", Map.of("node", node), NodeLoss.class);
-    }
-
-    @Override
-    public CompletableFuture<Access> access() {
-        return call("access", Map.of(), Access.class);
-    }
-
-    @Override
-    public CompletableFuture<List<NodePartners>> partners() {
-        return call("partners", Map.of(), NodePartners[].class).thenApply(List::of);
-    }
-
-    @Override
-    public CompletableFuture<NodeReadiness> survey(String node) {
-        return call("job-survey", Map.of("node", node), NodeReadiness.class);
-    }
-
-    @Override
-    public Jobs jobs() {
-        return new SshJobs(this);
-    }
-
-    @Override
-    public Reboots reboots() {
-        return new SshReboots(this);
-    }
-
-    @Override
-    public Archive archive() {
-        return this;
-    }
-
-    @Override
-    public CompletableFuture<EventList> events(Instant since) {
-        return call("events", Map.of("since", since), EventList.class);
-    }
-
-    @Override
-    public CompletableFuture<List<NodeSample>> nodeSamples(String node) {
-        return call("node-samples", Map.of("node", node), NodeSample[].class).thenApply(List::of);
-    }
-
-    @Override
-    public CompletableFuture<List<ClusterSample>> clusterSamples() {
-        return call("cluster-samples", Map.of(), ClusterSample[].class).thenApply(List::of);
-    }
-
-    @Override
-    public CompletableFuture<ClusterSnapshot> snapshotAt(Instant time) {
-        return call("snapshot-at", Map.of("time", time), ClusterSnapshot.class);
-    }
-
-    @Override
-    public CompletableFuture<List<JobSnapshot>> jobsAt(Instant time) {
-        return call("jobs-at", Map.of("time", time), JobSnapshot[].class).thenApply(List::of);
     }
 
     @Override

@@ -1,12 +1,11 @@
 package org.fulcrum.runtime.jobmanager.order;
 
-import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.fulcrum.runtime.security.Caller;
 
@@ -31,10 +30,12 @@ public interface JobAccess {
     String storingNode() throws OperatorException;
 
     /** Waits for the answer of a node. */
-    JsonElement ask(String node, JobRequest request) throws OperatorException;
+    default <R> R ask(String node, NodeRequest<R> request) throws OperatorException {
+        return Answers.await(send(node, request));
+    }
 
-    /** Orders a move, and returns at once. */
-    CompletableFuture<MoveResult> order(String node, JobRequest order);
+    /** Sends a request, and returns at once. A request to a silent node ends with an error. */
+    <R> CompletableFuture<R> send(String node, NodeRequest<R> request);
 
     /** Cancels the move of the engine for the processes of a job, and returns its target. */
     String cancelMove(JobKey job) throws OperatorException;

@@ -2,14 +2,13 @@ package org.fulcrum.runtime.jobmanager.order;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOrder;
 import org.fulcrum.runtime.cluster.request.Answers;
-import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
@@ -18,21 +17,21 @@ import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
 public record OrderLeader(JobAccess site, PartTransfers.Sender severalParts) {
     /** Carries an order out, and waits for its result. */
     public <R> R carryOut(JobOrder<R> order) throws OperatorException {
-        return order.resultType()
-                .cast(
-                        switch (order) {
-                            case JobOrder.Explain o -> explain(o);
-                            case JobOrder.Migrate _, JobOrder.Checkpoint _ ->
-                                Answers.await(site.order(order.job().home(), JobRequest.forPart(order, order.job())));
-                            case JobOrder.Hibernate o -> hibernate(o, FoundJob.of(o.job(), o.isForAllParts(), site));
-                            case JobOrder.Resume o -> resume(o, FoundJob.of(o.job(), o.isForAllParts(), site));
-                            case JobOrder.Signal o -> new PartSignals(site, o).send();
-                            case JobOrder.Cancel o -> new PartCancellation(site, o).send();
-                        });
+        JobKey key = order.job();
+        boolean all = order.isForAllParts();
+        return order.cast(
+                switch (order.action()) {
+                    case JobAction.Migrate _, JobAction.Checkpoint _ -> site.ask(key.home(), order.forPart(key));
+                    case JobAction.Explain a -> explain(new JobOrder<>(key, all, a));
+                    case JobAction.Hibernate a -> hibernate(new JobOrder<>(key, all, a), FoundJob.of(key, all, site));
+                    case JobAction.Resume a -> resume(new JobOrder<>(key, all, a), FoundJob.of(key, all, site));
+                    case JobAction.Signal a -> new PartSignals(site, new JobOrder<>(key, all, a)).send();
+                    case JobAction.Cancel a -> new PartCancellation(site, new JobOrder<>(key, all, a)).send();
+                });
     }
 
     /** Returns one verdict for simultaneous moves of all parts. Each finding names its part. */
-    private Verdict explain(JobOrder.Explain order) throws OperatorException {
+    private Verdict explain(JobOrder<Verdict> order) throws OperatorException {
         FoundJob job = FoundJob.of(order.job(), order.isForAllParts(), site);
         for (JobRow part : job.rows()) {
             FoundJob.requireLiving(part);
@@ -40,8 +39,7 @@ public record OrderLeader(JobAccess site, PartTransfers.Sender severalParts) {
         job.requireAllParts("");
         return Answers.await(job.rows().stream()
                 .map(part -> Answers.onNewThread(() -> {
-                    Verdict verdict = JobJson.GSON.fromJson(
-                            site.ask(part.home(), JobRequest.forPart(order, part.key())), Verdict.class);
+                    Verdict verdict = site.ask(part.home(), order.forPart(part.key()));
                     return job.rows().size() == 1 ? verdict : withName(verdict, FoundJob.nameOf(part));
                 }))
                 .reduce((a, b) -> a.thenCombine(b, OrderLeader::sum))
@@ -68,7 +66,7 @@ public record OrderLeader(JobAccess site, PartTransfers.Sender severalParts) {
                 .withTotalMillis(Math.max(a.estimatedTotalMillis(), b.estimatedTotalMillis()));
     }
 
-    private MoveResult hibernate(JobOrder.Hibernate order, FoundJob job) throws OperatorException {
+    private MoveResult hibernate(JobOrder<MoveResult> order, FoundJob job) throws OperatorException {
         List<JobKey> parts = job.partsToStore().stream().map(JobRow::key).toList();
         if (parts.isEmpty()) {
             throw new OperatorException(JobRow.STORED, "job " + job.first().knownId() + " is stored already");
@@ -77,7 +75,7 @@ public record OrderLeader(JobAccess site, PartTransfers.Sender severalParts) {
     }
 
     /** A stored part has no home, so any storing node takes its request. */
-    private MoveResult resume(JobOrder.Resume order, FoundJob job) throws OperatorException {
+    private MoveResult resume(JobOrder<MoveResult> order, FoundJob job) throws OperatorException {
         List<JobRow> parts = job.partsToResume();
         String node = site.storingNode();
         return transfer(
@@ -86,11 +84,11 @@ public record OrderLeader(JobAccess site, PartTransfers.Sender severalParts) {
                 parts.stream().map(part -> new JobKey(part.id(), node, 0)).toList());
     }
 
-    private MoveResult transfer(JobOrder.Transfer order, FoundJob job, List<JobKey> parts) throws OperatorException {
+    private MoveResult transfer(JobOrder<MoveResult> order, FoundJob job, List<JobKey> parts) throws OperatorException {
         PartTransfer transfer = new PartTransfer(
                 order, site.caller(), job.rows().stream().map(JobRow::id).toList(), parts);
         if (job.orderedRows().size() == 1) {
-            return transfer.send(site::order);
+            return transfer.send(site::send);
         }
         site.caller().requireControlOf("job " + job.first().id(), job.first().uid());
         return severalParts.send(transfer);

@@ -4,15 +4,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobOrder;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 
 /** Cancels the moves of the parts of a job at the same time. */
-record PartCancellation(JobAccess site, JobOrder.Cancel order) {
+record PartCancellation(JobAccess site, JobOrder<String> order) {
     /** The codes with which a node refuses an order for a part that has just left or ended. */
     private static final Set<String> CODES_AFTER_A_MOVE = Set.of(Jobs.BUSY_CODE, "ended");
 
@@ -55,15 +54,14 @@ record PartCancellation(JobAccess site, JobOrder.Cancel order) {
                     "no move is in progress"
                             + (part.detail().isEmpty() ? "" : "; the job is stored, and " + part.detail()));
         }
-        return site.ask(image.resumingOn(), JobRequest.forPart(order, part.key()))
-                .getAsString();
+        return site.ask(image.resumingOn(), order.forPart(part.key()));
     }
 
     /** While the processes themselves move, the engine cancels their move. */
     private String cancelAtHome(JobRow part) throws OperatorException {
         FoundJob.requireLiving(part);
         try {
-            return site.ask(part.home(), JobRequest.forPart(order, part.key())).getAsString();
+            return site.ask(part.home(), order.forPart(part.key()));
         } catch (OperatorException refused) {
             if (!refused.code().equals("not-moving")) {
                 throw refused;

@@ -4,15 +4,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.fulcrum.runtime.api.JobOrder;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobOrder;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 
 /** Sends a signal to the parts of a job, and follows a moving part to its next place. */
-record PartSignals(JobAccess site, JobOrder.Signal order) {
+record PartSignals(JobAccess site, JobOrder<Integer> order) {
     /** A signal waits at most this time for the end of a move. */
     private static final long KILL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -78,7 +77,6 @@ record PartSignals(JobAccess site, JobOrder.Signal order) {
         if (!isStored) {
             FoundJob.requireLiving(part);
         }
-        return site.ask(isStored ? site.storingNode() : part.home(), JobRequest.forPart(order, part.key()))
-                .getAsInt();
+        return site.ask(isStored ? site.storingNode() : part.home(), order.forPart(part.key()));
     }
 }

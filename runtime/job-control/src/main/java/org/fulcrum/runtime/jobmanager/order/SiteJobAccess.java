@@ -1,16 +1,14 @@
 package org.fulcrum.runtime.jobmanager.order;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.cluster.message.ControlMessage;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.ProcessRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.job.Job;
@@ -33,10 +31,6 @@ public record SiteJobAccess(Membership membership, Visibility view, String likel
     /** Creates the access of a command or a console. */
     public SiteJobAccess(Membership membership, Visibility view, String likelyHome) {
         this(membership, view, likelyHome, false);
-    }
-
-    private boolean isLocalStep(String node) {
-        return isLeader && node.equals(self());
     }
 
     /** Returns the nodes of the site. */
@@ -88,7 +82,7 @@ public record SiteJobAccess(Membership membership, Visibility view, String likel
     public JobRow knownJob(JobKey job) throws OperatorException {
         Optional<JobRow> atHome = job.pid() == 0
                 ? Optional.empty()
-                : Stream.of(JobJson.GSON.fromJson(ask(job.home(), new JobRequest.ListJobs(job.id())), JobRow[].class))
+                : Stream.of(JobJson.read(ask(job.home(), new JobRequest.ListJobs(job.id())), JobRow[].class))
                         .filter(row -> row.isLiving() && row.key().equals(job))
                         .findFirst();
         return atHome.isPresent() ? atHome.get() : knownJob(job.id());
@@ -115,28 +109,15 @@ public record SiteJobAccess(Membership membership, Visibility view, String likel
                 .orElseThrow(() -> new OperatorException("no-node", "no node of this site can store jobs"));
     }
 
-    /** Needs no timeout of its own, because a question to a silent node ends with an error. */
     @Override
-    public JsonElement ask(String node, JobRequest request) throws OperatorException {
-        return JsonParser.parseString(Answers.await(
-                isLocalStep(node)
-                        ? requests()
-                                .carryOutStep(request, caller(), ControlMessage.JobControlAnswer.class)
-                                .thenApply(ControlMessage.JobControlAnswer::json)
-                        : requests().askAboutJobs(node, request, caller())));
-    }
-
-    @Override
-    public CompletableFuture<MoveResult> order(String node, JobRequest order) {
-        return isLocalStep(node)
-                ? requests()
-                        .carryOutStep(order, caller(), ControlMessage.MoveEnded.class)
-                        .thenApply(ControlMessage.MoveEnded::result)
-                : requests().moveJob(node, order, caller());
+    public <R> CompletableFuture<R> send(String node, NodeRequest<R> request) {
+        return isLeader && node.equals(self())
+                ? requests().carryOutStep(request, caller())
+                : requests().send(node, request, caller());
     }
 
     @Override
     public String cancelMove(JobKey job) throws OperatorException {
-        return Answers.await(requests().cancelMove(job.home(), job.pid(), caller()));
+        return Answers.await(requests().send(job.home(), new ProcessRequest.CancelMove(job.pid()), caller()));
     }
 }

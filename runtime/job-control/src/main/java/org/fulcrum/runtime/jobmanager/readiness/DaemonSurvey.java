@@ -14,12 +14,11 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.readiness.ClusterReadiness;
 import org.fulcrum.runtime.api.readiness.NodeReadiness;
 import org.fulcrum.runtime.api.readiness.UnseenNode;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
-import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.NodeConfig;
 import org.fulcrum.runtime.member.config.ProgramDirectory;
@@ -67,17 +66,9 @@ public record DaemonSurvey(Supplier<NodeConfig> config, JobMoves moves, Supplier
         return ClusterReadiness.merge(surveys);
     }
 
-    /** Asks one node for its survey. */
-    public static CompletableFuture<NodeReadiness> askNode(
-            SiteJobAccess site, String node, List<String> sharedDirectories) {
-        return site.requests()
-                .askAboutJobs(node, new JobRequest.Readiness(sharedDirectories), site.caller())
-                .thenApplyAsync(json -> JobJson.GSON.fromJson(json, NodeReadiness.class), Thread::startVirtualThread);
-    }
-
     private static CompletableFuture<ClusterReadiness> ask(
             SiteJobAccess site, String node, List<String> sharedDirectories) {
-        return askNode(site, node, sharedDirectories)
+        return site.send(node, new JobRequest.Readiness(sharedDirectories))
                 .thenApply(survey -> new ClusterReadiness(List.of(survey), List.of()))
                 .exceptionally(failure ->
                         unseen(node, Failures.describe(Objects.requireNonNullElse(failure.getCause(), failure))));

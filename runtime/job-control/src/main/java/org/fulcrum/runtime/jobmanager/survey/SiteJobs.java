@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeRelease;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.JsonText;
 import org.fulcrum.runtime.archive.LossSource;
-import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
@@ -126,10 +127,9 @@ public record SiteJobs(Membership membership) implements SiteNodes {
         return storingNodes().stream()
                 .findFirst()
                 .map(node -> requests()
-                        .askAboutJobs(node, new JobRequest.ListStored(id), caller)
+                        .send(node, new JobRequest.ListStored(id), caller)
                         .handle((json, failed) -> failed == null
-                                ? new JobSurvey(
-                                        List.of(JobJson.GSON.fromJson(json, JobRow[].class)), Set.of(), List.of())
+                                ? new JobSurvey(List.of(JobJson.read(json, JobRow[].class)), Set.of(), List.of())
                                 : new JobSurvey(List.of(), Set.of(), List.of(Job.STORAGE)))
                         .join())
                 .orElse(new JobSurvey(List.of(), Set.of(), List.of()));
@@ -171,12 +171,11 @@ public record SiteJobs(Membership membership) implements SiteNodes {
         // A silent node may only be busy. It gets the full timeout before a job counts as unknown.
         boolean isLastSearch = isUnknownSoFar && !id.isEmpty();
         for (int from = 0; from < names.size(); from += MAX_ASKED_AT_ONCE) {
-            Map<String, CompletableFuture<String>> pending = new HashMap<>();
+            Map<String, CompletableFuture<JsonText>> pending = new HashMap<>();
             names.stream()
                     .skip(from)
                     .limit(MAX_ASKED_AT_ONCE)
-                    .forEach(node ->
-                            pending.put(node, requests().askAboutJobs(node, new JobRequest.ListJobs(id), caller)));
+                    .forEach(node -> pending.put(node, requests().send(node, new JobRequest.ListJobs(id), caller)));
             long startNanos = System.nanoTime();
             while (!pending.isEmpty()
                     && !hasRunningJob(rows, id)
@@ -190,7 +189,7 @@ public record SiteJobs(Membership membership) implements SiteNodes {
                 Map.copyOf(pending).forEach((node, answer) -> {
                     if (answer.isDone() && pending.remove(node, answer) && !answer.isCompletedExceptionally()) {
                         answered.add(node);
-                        rows.addAll(List.of(JobJson.GSON.fromJson(answer.join(), JobRow[].class)));
+                        rows.addAll(List.of(JobJson.read(answer.join(), JobRow[].class)));
                     }
                 });
             }
@@ -273,13 +272,13 @@ public record SiteJobs(Membership membership) implements SiteNodes {
     }
 
     @Override
-    public CompletableFuture<MoveResult> order(String node, JobRequest order, Caller caller) {
-        return requests().moveJob(node, order, caller);
+    public CompletableFuture<MoveResult> order(String node, JobRequest<MoveResult> order, Caller caller) {
+        return requests().send(node, order, caller);
     }
 
     @Override
-    public void hint(String node, JobRequest hint) {
-        CompletableFuture<String> unusedAnswer = requests().askAboutJobs(node, hint, runtime());
+    public void hint(String node, JobRequest<?> hint) {
+        CompletableFuture<?> unusedAnswer = requests().send(node, hint, runtime());
     }
 
     private Caller runtime() {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.security.Caller;
 
@@ -43,8 +43,8 @@ public interface SiteNodes {
     long lastEpoch(String jobId, boolean skipsSilentNodes);
 
     /** Sends an order that moves a job. The result fails with an {@code OperatorException}. */
-    CompletableFuture<MoveResult> order(String node, JobRequest order, Caller caller);
+    CompletableFuture<MoveResult> order(String node, JobRequest<MoveResult> order, Caller caller);
 
     /** Sends a hint that may get lost. Does not wait. */
-    void hint(String node, JobRequest hint);
+    void hint(String node, JobRequest<?> hint);
 }

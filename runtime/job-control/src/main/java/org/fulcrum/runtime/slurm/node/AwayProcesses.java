@@ -22,8 +22,9 @@ import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.JsonText;
 import org.fulcrum.runtime.api.unit.ByteSize;
-import org.fulcrum.runtime.cluster.message.JobRequest;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.linux.proc.ProcFs;
@@ -161,10 +162,12 @@ public final class AwayProcesses implements Peers {
                 job.limitBytes(),
                 pids,
                 pids.stream().filter(JobGroups::isFrozen).toList());
-        return requests.askAboutJobs(
-                host,
-                new JobRequest.SlurmLimits(Job.SLURM_PREFIX + job.id(), JobLimits.GSON.toJson(limits)),
-                Caller.runtimeOf(self));
+        return requests.send(
+                        host,
+                        new JobRequest.SlurmLimits(
+                                Job.SLURM_PREFIX + job.id(), new JsonText(JobLimits.GSON.toJson(limits))),
+                        Caller.runtimeOf(self))
+                .thenApply(JsonText::text);
     }
 
     /** Sends each host the present limits of its guests, at most twice per second. Does not block. */

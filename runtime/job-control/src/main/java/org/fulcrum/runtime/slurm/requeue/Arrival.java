@@ -7,11 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.Part;
@@ -255,7 +256,8 @@ final class Arrival implements JobSteps {
 
     private StepResult storeWholeJob() throws OperatorException {
         MoveResult unusedResult = context.peers()
-                .askLeader(new JobRequest.HandOver(Job.wholeId(jobId), Job.STORAGE, "", MoveCause.ORDER, 0, false));
+                .askLeader(new JobRequest.HandOver(
+                        Job.wholeId(jobId), new Destination.Storage(), "", MoveCause.ORDER, 0, false));
         return pause();
     }
 

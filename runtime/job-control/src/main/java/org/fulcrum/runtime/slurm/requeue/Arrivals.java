@@ -12,7 +12,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.StoreEntry;

@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.SlurmNode;
@@ -27,7 +28,7 @@ record NextAllocation(String target, boolean keepsRoom) {
             SlurmContext context, RequeueCheck check, String leavingNode, JobRequest.HandOver request)
             throws OperatorException, IOException {
         boolean isDrain = request.cause() == MoveCause.DRAIN;
-        if (request.to().equals(Job.STORAGE)) {
+        if (request.to() instanceof Destination.Storage) {
             return new NextAllocation(
                     Job.STORAGE,
                     isDrain
@@ -36,10 +37,11 @@ record NextAllocation(String target, boolean keepsRoom) {
                             && !mustTakeFirstRoom(context, check));
         }
         if (!check.job().hasPeers()) {
-            return new NextAllocation(request.to(), false);
+            return new NextAllocation(request.to().word(), false);
         }
-        Map<String, String> replacements =
-                new HashMap<>(Map.of(SlurmController.slurmName(leavingNode), SlurmController.slurmName(request.to())));
+        Map<String, String> replacements = new HashMap<>(Map.of(
+                SlurmController.slurmName(leavingNode),
+                SlurmController.slurmName(request.to().word())));
         if (isDrain && !replaceClosedNodes(context, check, replacements) && request.keepSeconds() > 0) {
             throw check.noRoom("enough other nodes");
         }

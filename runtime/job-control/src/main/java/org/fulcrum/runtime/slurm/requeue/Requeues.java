@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
@@ -20,7 +21,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobWait;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobMoves;
@@ -244,7 +245,7 @@ public final class Requeues implements JobTransport {
         Optional<String> placeholder = rooms.idOf(job).filter(_ -> hasPlaceholderOn(job, node));
         JobRequest.HandOver request = new JobRequest.HandOver(
                 Job.wholeId(job.id()),
-                node,
+                Destination.parse(node),
                 placeholder.orElse(""),
                 options.cause(),
                 context.ports()
@@ -308,7 +309,8 @@ public final class Requeues implements JobTransport {
         RequeueCheck check;
         try {
             check = check(first, Duration.ZERO);
-            if (!request.to().equals(Job.STORAGE)) { // a preemption may have begun since the other node's check
+            if (!(request.to()
+                    instanceof Destination.Storage)) { // a preemption may have begun since the other node's check
                 check.requireMovable(context.canStore());
             }
             // The other node has checked all but the job's streams.

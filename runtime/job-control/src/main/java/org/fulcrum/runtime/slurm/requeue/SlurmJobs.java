@@ -15,7 +15,7 @@ import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;

@@ -6,16 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.fulcrum.runtime.api.JobOrder;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
@@ -23,7 +21,12 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
+import org.fulcrum.runtime.api.request.JobOrder;
+import org.fulcrum.runtime.api.request.NodeRequest;
+import org.fulcrum.runtime.api.request.PartStep;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
@@ -32,7 +35,7 @@ import org.fulcrum.runtime.security.Identity;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.security.RoleResolver;
 import org.fulcrum.runtime.slurm.node.AwayUsage;
-import org.fulcrum.runtime.wire.JobOrderCodec;
+import org.fulcrum.runtime.wire.FlatJobOrder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -41,8 +44,9 @@ import org.junit.jupiter.api.function.Executable;
 @Timeout(20)
 class OrderLeaderTest {
     private static final JobRow FIRST = row(0, JobRow.RUNNING, "n1", 1);
-    private static final JobOrder.Signal KILL = new JobOrder.Signal(FIRST.key(), true, 9);
-    private static final JobOrder.Hibernate HIBERNATE = new JobOrder.Hibernate(FIRST.key(), true, false, false);
+    private static final JobOrder<Integer> KILL = new JobOrder<>(FIRST.key(), true, new JobAction.Signal(9));
+    private static final JobOrder<MoveResult> HIBERNATE =
+            new JobOrder<>(FIRST.key(), true, new JobAction.Hibernate(JobOptions.NONE));
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<JobRow> further =
@@ -102,35 +106,35 @@ class OrderLeaderTest {
         }
 
         @Override
-        public JsonElement ask(String node, JobRequest request) throws OperatorException {
-            requests.add(request.getClass().getSimpleName() + " " + node);
+        public <R> CompletableFuture<R> send(String node, NodeRequest<R> request) {
+            JobAction<?> action = ((PartStep<R>) request).action();
+            requests.add(action.getClass().getSimpleName() + " " + node);
+            return Answers.onNewThread(() -> request.cast(resultOf(node, action)));
+        }
+
+        private static Object resultOf(String node, JobAction<?> action) throws OperatorException {
             if (node.equals("n8") || node.equals("n9")) {
                 throw new OperatorException(Jobs.BUSY_CODE, "has just moved or ended");
             }
-            if (request instanceof JobRequest.CancelHandover) {
-                throw new OperatorException("not-moving", "has no handover");
-            }
             int size = node.equals("n2") ? 2 : 1;
-            return request instanceof JobRequest.Explain
-                    ? JobJson.GSON.toJsonTree(
-                            new Verdict(true, List.of(Reason.note("size", "has memory")), 100, 10 * size, 500 * size))
-                    : new JsonPrimitive(size);
-        }
-
-        @Override
-        public CompletableFuture<MoveResult> order(String node, JobRequest order) {
-            requests.add(order.getClass().getSimpleName() + " " + node);
-            return CompletableFuture.completedFuture(
-                    node.equals("n3") || node.equals("n4") && order instanceof JobRequest.Resume
+            return switch (action) {
+                case JobAction.Cancel _ -> throw new OperatorException("not-moving", "has no handover");
+                case JobAction.Explain _ ->
+                    new Verdict(true, List.of(Reason.note("size", "has memory")), 100, 10 * size, 500 * size);
+                case JobAction.Signal _ -> size;
+                default ->
+                    node.equals("n3") || node.equals("n4") && action instanceof JobAction.Resume
                             ? new MoveResult.Refused(List.of(Reason.blocker("job-socket", "has a socket")))
-                            : new MoveResult.Moved(new MoveCost(node, Job.STORAGE, 1, 1, 1)));
+                            : new MoveResult.Moved(new MoveCost(node, Job.STORAGE, 1, 1, 1));
+            };
         }
     };
 
     /** Each order passes through its wire format first. */
     private <R> R lead(JobOrder<R> order) throws OperatorException {
-        assertEquals(order, JobOrderCodec.decode(JobOrderCodec.encode(order)));
-        return new OrderLeader(site, parts -> parts.send(site::order)).carryOut(order);
+        assertEquals(
+                order, FlatJobOrder.decode(FlatJobOrder.of(order).orElseThrow().encode()));
+        return new OrderLeader(site, parts -> parts.send(site::send)).carryOut(order);
     }
 
     private static String codeOf(Executable order) {
@@ -139,7 +143,8 @@ class OrderLeaderTest {
 
     @Test
     void resumeChecksTheJobBeforeItNeedsAStoringNode() {
-        Executable resume = () -> lead(new JobOrder.Resume(FIRST.key(), true, "best", false, false));
+        Executable resume = () ->
+                lead(new JobOrder<>(FIRST.key(), true, new JobAction.Resume(new Destination.Best(), JobOptions.NONE)));
         assertEquals("not-stored", codeOf(resume));
         further.set(0, row(1, JobRow.STORED, "", 2));
         assertEquals("no-node", codeOf(resume));
@@ -147,7 +152,8 @@ class OrderLeaderTest {
 
     @Test
     void verdictHasTheLongestPauseAndTheLongestTotalTime() throws OperatorException {
-        Verdict verdict = lead(new JobOrder.Explain(FIRST.key(), true, "best", false, false, false));
+        Verdict verdict = lead(new JobOrder<>(
+                FIRST.key(), true, new JobAction.Explain(Optional.of(new Destination.Best()), JobOptions.NONE)));
         assertEquals(300, verdict.estimatedBytes());
         assertEquals(20, verdict.estimatedPauseMillis());
         assertEquals(1000, verdict.estimatedTotalMillis());
@@ -157,9 +163,9 @@ class OrderLeaderTest {
     @Test
     void signalNeedsNoSecondSearchAndReachesTheFirstPartFirst() throws OperatorException {
         assertEquals(4, lead(KILL));
-        assertEquals("Kill n1", requests.getFirst());
+        assertEquals("Signal n1", requests.getFirst());
         assertEquals(
-                List.of("Kill n1", "Kill n2", "Kill n3"),
+                List.of("Signal n1", "Signal n2", "Signal n3"),
                 requests.stream().sorted().toList());
     }
 
@@ -173,7 +179,7 @@ class OrderLeaderTest {
     void signalFollowsAPartWhoseLastHomeIsOff() throws OperatorException {
         further.set(1, row(2, JobRow.RUNNING, "n8", 1));
         assertEquals(4, lead(KILL));
-        assertTrue(requests.contains("Kill n4"), requests::toString);
+        assertTrue(requests.contains("Signal n4"), requests::toString);
     }
 
     @Test
@@ -197,20 +203,20 @@ class OrderLeaderTest {
         further.set(1, row(2, JobRow.UNREACHABLE, "n5", 2));
         assertEquals("unreachable", codeOf(() -> lead(HIBERNATE)));
         assertEquals("unreachable", codeOf(() -> lead(KILL)));
-        assertEquals(List.of("Kill n1", "Kill n2"), requests);
+        assertEquals(List.of("Signal n1", "Signal n2"), requests);
     }
 
     /** Cancels the moves of all parts. A part's answer is its target, or else the code of its refusal. */
     private String cancel(String... answers) throws OperatorException {
         cancellations = List.of(answers);
-        return lead(new JobOrder.Cancel(FIRST.key(), true));
+        return lead(new JobOrder<>(FIRST.key(), true, new JobAction.Cancel()));
     }
 
     @Test
     void cancelReachesAllPartsAndToleratesPartsWithoutAMove() throws OperatorException {
         assertEquals("n5, n6", cancel("not-moving", "n5", "n6"));
         assertEquals(
-                List.of("CancelHandover n1", "CancelHandover n2", "CancelHandover n3"),
+                List.of("Cancel n1", "Cancel n2", "Cancel n3"),
                 requests.stream().sorted().toList());
         assertEquals("n5", cancel(Jobs.BUSY_CODE, "n5", "not-moving"));
         assertEquals("not-moving", codeOf(() -> cancel("not-moving", "not-moving", "not-moving")));
@@ -231,9 +237,11 @@ class OrderLeaderTest {
     void missingFirstPartStopsAHibernationButNoSignal() {
         JobKey second = further.getFirst().key();
 
-        assertEquals("unreachable", codeOf(() -> lead(new JobOrder.Hibernate(second, true, false, false))));
-        assertEquals("unreachable", codeOf(() -> lead(new JobOrder.Signal(second, true, 9))));
-        assertEquals(List.of("Kill n2", "Kill n3"), requests);
+        assertEquals(
+                "unreachable",
+                codeOf(() -> lead(new JobOrder<>(second, true, new JobAction.Hibernate(JobOptions.NONE)))));
+        assertEquals("unreachable", codeOf(() -> lead(new JobOrder<>(second, true, new JobAction.Signal(9)))));
+        assertEquals(List.of("Signal n2", "Signal n3"), requests);
     }
 
     @Test
@@ -267,8 +275,9 @@ class OrderLeaderTest {
 
     @Test
     void damagedOrderIsABadRequest() {
-        for (String text : List.of("", "?", JobOrderCodec.encode(KILL).substring(0, 24))) {
-            assertEquals("bad-request", codeOf(() -> JobOrderCodec.decode(text)));
+        for (String text :
+                List.of("", "?", FlatJobOrder.of(KILL).orElseThrow().encode().substring(0, 24))) {
+            assertEquals("bad-request", codeOf(() -> FlatJobOrder.decode(text)));
         }
     }
 }

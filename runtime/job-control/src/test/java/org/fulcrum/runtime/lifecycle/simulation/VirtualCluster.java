@@ -14,12 +14,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.fulcrum.runtime.api.JobOrder;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootStage;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.JobOptions;
+import org.fulcrum.runtime.api.request.JobOrder;
+import org.fulcrum.runtime.api.request.PartStep;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
@@ -154,7 +157,7 @@ final class VirtualCluster implements AutoCloseable {
         if (needsLeader(copy.owner) && to.equals(Job.STORAGE)) {
             lead(
                     copy.owner,
-                    key -> new JobOrder.Hibernate(key, true, false, false),
+                    key -> new JobOrder<>(key, true, new JobAction.Hibernate(JobOptions.NONE)),
                     copy.owner.running().stream()
                             .sorted(Comparator.comparing(part -> part.job.id()))
                             .map(part -> new JobKey(part.job.id(), part.machine.name, part.job.firstPid()))
@@ -212,12 +215,12 @@ final class VirtualCluster implements AutoCloseable {
     }
 
     /** A person gives no order while only some parts are stored. So the leader alone must end that state. */
-    private void lead(UserJob job, Function<JobKey, JobOrder.Transfer> kind, List<JobKey> parts) {
+    private void lead(UserJob job, Function<JobKey, JobOrder<MoveResult>> kind, List<JobKey> parts) {
         if (parts.size() == job.parts) {
             PartTransfer transfer = new PartTransfer(kind.apply(parts.getFirst()), ADMINISTRATOR, job.partIds(), parts);
             order(
                     machine(parts.getFirst().home()),
-                    transfer.order().toString(),
+                    transfer.storedOrder().toString(),
                     daemon -> daemon.lifecycle.partTransfers().lead(transfer));
         }
     }
@@ -227,7 +230,7 @@ final class VirtualCluster implements AutoCloseable {
         if (needsLeader(job)) {
             lead(
                     job,
-                    key -> new JobOrder.Resume(key, true, "best", false, false),
+                    key -> new JobOrder<>(key, true, new JobAction.Resume(new Destination.Best(), JobOptions.NONE)),
                     job.partIds().stream()
                             .filter(store::has)
                             .map(part -> new JobKey(part, asked.name, 0))
@@ -237,7 +240,9 @@ final class VirtualCluster implements AutoCloseable {
         order(
                 asked,
                 "resume " + id,
-                daemon -> daemon.lifecycle.carryOut(new JobRequest.Resume(id, "best", false, false), ADMINISTRATOR));
+                daemon -> daemon.lifecycle.carryOut(
+                        PartStep.ofStored(id, new JobAction.Resume(new Destination.Best(), JobOptions.NONE)),
+                        ADMINISTRATOR));
     }
 
     /** Runs a fault on the first machine that reaches a fault point. */

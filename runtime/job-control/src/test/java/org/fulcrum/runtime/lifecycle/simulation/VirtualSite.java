@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.message.JobRequest;
+import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.JobStatus;
@@ -157,12 +157,12 @@ record VirtualSite(VirtualMachine self, VirtualProcess process) implements SiteN
     }
 
     @Override
-    public CompletableFuture<MoveResult> order(String node, JobRequest order, Caller caller) {
+    public CompletableFuture<MoveResult> order(String node, JobRequest<MoveResult> order, Caller caller) {
         return send(node, daemon -> daemon.lifecycle.carryOut(order, caller));
     }
 
     @Override
-    public void hint(String node, JobRequest hint) {
+    public void hint(String node, JobRequest<?> hint) {
         CompletableFuture<Boolean> unusedAnswer = send(node, daemon -> {
             daemon.lifecycle.slurm().check(((JobRequest.Preempt) hint).slurmId());
             return true;

@@ -7,4 +7,4 @@ import org.fulcrum.runtime.security.Caller;
  *
  * @param caller on a connection only a claim, until {@code AccessControl.verify} has checked it
  */
-public record Request(Caller caller, ControlMessage.Question question) {}
+public record Envelope(Caller caller, ControlMessage.Question question) {}

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.member.socket;
+package org.fulcrum.runtime.cluster.json;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -6,8 +6,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonDeserializationContext;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializationContext;
 import com.google.gson.JsonSerializer;
@@ -16,27 +14,28 @@ import java.lang.reflect.Type;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Optional;
+import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
+import org.fulcrum.runtime.api.request.JobAction;
+import org.fulcrum.runtime.api.request.Request;
 
 /**
- * Converts the records of the package {@code api} to JSON and back, component by component. Unlike the output of
- * {@code --json}, this form may change with each release.
+ * Converts the records of the package {@code api} to JSON and back, component by component. Members of two releases
+ * exchange this form, so a release may only add components.
  */
 public final class ApiJson {
-    private static final Gson PLAIN = builder().create();
-    private static final Gson GSON = builder()
-            .registerTypeHierarchyAdapter(MoveResult.class, new ResultForm())
+    private static final Gson GSON = new GsonBuilder()
+            .serializeSpecialFloatingPointValues()
+            .registerTypeAdapter(Optional.class, new OptionalForm())
+            .registerTypeAdapter(Instant.class, new InstantForm())
+            .registerTypeAdapter(OffsetDateTime.class, new ZonedForm())
+            .registerTypeAdapterFactory(new KindForm(MoveResult.class))
+            .registerTypeAdapterFactory(new KindForm(Request.class))
+            .registerTypeAdapterFactory(new KindForm(JobAction.class))
+            .registerTypeAdapterFactory(new KindForm(Destination.class))
             .create();
 
     private ApiJson() {}
-
-    private static GsonBuilder builder() {
-        return new GsonBuilder()
-                .serializeSpecialFloatingPointValues()
-                .registerTypeAdapter(Optional.class, new OptionalForm())
-                .registerTypeAdapter(Instant.class, new InstantForm())
-                .registerTypeAdapter(OffsetDateTime.class, new ZonedForm());
-    }
 
     /** Returns a value as JSON. */
     public static JsonElement write(Object value) {
@@ -45,6 +44,10 @@ public final class ApiJson {
 
     /** Reads a value that {@link #write} has written. */
     public static <T> T read(JsonElement json, Class<T> type) {
+        return GSON.fromJson(json, type);
+    }
+
+    static Object readGeneric(JsonElement json, Type type) {
         return GSON.fromJson(json, type);
     }
 
@@ -85,26 +88,6 @@ public final class ApiJson {
         @Override
         public OffsetDateTime deserialize(JsonElement json, Type type, JsonDeserializationContext context) {
             return OffsetDateTime.parse(json.getAsString());
-        }
-    }
-
-    /** An object whose only key is the name of the result's record. */
-    private static final class ResultForm implements JsonSerializer<MoveResult>, JsonDeserializer<MoveResult> {
-        @Override
-        public JsonElement serialize(MoveResult value, Type type, JsonSerializationContext context) {
-            JsonObject json = new JsonObject();
-            json.add(value.getClass().getSimpleName(), PLAIN.toJsonTree(value));
-            return json;
-        }
-
-        @Override
-        public MoveResult deserialize(JsonElement json, Type type, JsonDeserializationContext context) {
-            for (Class<?> kind : MoveResult.class.getPermittedSubclasses()) {
-                if (json.getAsJsonObject().has(kind.getSimpleName())) {
-                    return (MoveResult) PLAIN.fromJson(json.getAsJsonObject().get(kind.getSimpleName()), kind);
-                }
-            }
-            throw new JsonParseException("unknown result of a move: " + json);
         }
     }
 }
