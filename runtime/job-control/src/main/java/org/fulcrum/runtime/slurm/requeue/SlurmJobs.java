@@ -369,14 +369,22 @@ public final class SlurmJobs {
                             + context.self() + "` ends its wait");
         }
         Requeue requeue = requeues.of(job.id())
-                .filter(_ -> context.moves().beforeFreeze(job, () -> true).isEmpty()
-                        && context.controller().status(job.id()).copy().isEmpty())
-                .orElseThrow(() -> new OperatorException("not-moving", "no move is in progress"));
+                .filter(_ -> context.controller().status(job.id()).copy().isEmpty())
+                .orElseThrow(SlurmJobs::notMoving);
         if (requeue.cause() != MoveCause.ORDER && !caller.role().includes(Role.OPERATOR)) {
             throw new OperatorException(
                     "not-root", "the job must leave its node; only an operator may cancel this move");
         }
-        return requeue.cancel(caller.toString());
+        String target = requeue.cancel(caller.toString());
+        // The caller must also cancel the move of the processes. That alone may end only one step of the handover.
+        if (context.moves().beforeFreeze(job, () -> true).isPresent()) {
+            throw notMoving();
+        }
+        return target;
+    }
+
+    private static OperatorException notMoving() {
+        return new OperatorException("not-moving", "no move is in progress");
     }
 
     /** Follows a hint that a job has changed in Slurm: it may be preempted or requeued, or its parts may resume. */

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.lifecycle.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -104,6 +105,40 @@ class RaceScenariosTest {
                 new Recovery(cluster, () -> true).await();
                 assertEquals(1, job.running().size());
             }
+        }
+    }
+
+    /**
+     * A handover that waits too long tries to store its job. Ending only that attempt would let the job leave later.
+     */
+    @Test
+    void cancellationDuringTheAttemptToStoreAWaitingJobEndsTheHandover() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = cluster.submit(1, false, 0);
+            cluster.time.run(15_000);
+            JobCopy copy = job.running().getFirst();
+            cluster.onceAt(SlurmFaultPoint.SLURM_REQUEUED, _ -> {
+                cluster.slurm.downUntil = cluster.time.millis() + 120_000;
+                cluster.store.silentUntil = cluster.slurm.downUntil + 120_000;
+            });
+            cluster.move(copy, "n3");
+            assertTrue(cluster.time.runUntil(
+                    120_000,
+                    () -> cluster.store.silentUntil > 0
+                            && !copy.machine
+                                    .daemon()
+                                    .orElseThrow()
+                                    .engine
+                                    .examined
+                                    .isEmpty()));
+
+            cluster.order(
+                    copy.machine,
+                    "cancel",
+                    daemon -> daemon.lifecycle.slurm().cancel(copy.job, VirtualCluster.ADMINISTRATOR));
+
+            new Recovery(cluster, () -> true).await();
+            assertEquals(List.of(copy), job.running());
         }
     }
 }

@@ -29,6 +29,7 @@ final class VirtualDaemon {
     final JobController controller;
     final VirtualRegistry registry;
     final VirtualMoves moves;
+    final VirtualEngine engine;
     final VirtualSite site;
     final VirtualCgroups cgroups;
     final LifecycleUnderTest lifecycle;
@@ -43,6 +44,7 @@ final class VirtualDaemon {
         site = new VirtualSite(machine, process);
         cgroups = new VirtualCgroups(machine, new HashSet<>());
         moves = new VirtualMoves(this);
+        engine = new VirtualEngine(this);
         lifecycle = new LifecycleUnderTest(
                 new JobPorts(
                         machine.name,
@@ -50,7 +52,7 @@ final class VirtualDaemon {
                         process,
                         controller,
                         new Observations(process),
-                        new VirtualEngine(this),
+                        engine,
                         registry,
                         site,
                         Optional.of(this::list),

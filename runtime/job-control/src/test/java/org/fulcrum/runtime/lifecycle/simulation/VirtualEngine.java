@@ -1,10 +1,13 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
@@ -25,6 +28,9 @@ import org.fulcrum.runtime.log.Failures;
 /** The moves that begin on one node. */
 final class VirtualEngine extends ScriptedJobMoves {
     static final Reason OBSTACLE = Obstacle.DESCRIPTOR.blocker("the job uses a device");
+
+    /** The jobs whose move has begun, and has not frozen them yet. */
+    final Set<String> examined = new HashSet<>();
 
     private final VirtualDaemon daemon;
 
@@ -79,10 +85,17 @@ final class VirtualEngine extends ScriptedJobMoves {
 
     @Override
     public MoveResult move(Job job, String node, Options options, Consumer<Reason> warnings) throws OperatorException {
+        examined.add(job.id());
         Optional<Reason> blocker = blocker(job, Optional.of(node));
+        examined.remove(job.id());
         MoveResult result =
                 blocker.isPresent() ? new MoveResult.Refused(List.of(blocker.get())) : perform(job, node, options);
         return result.succeeded() || daemon.registry.isAlive(job) ? result : new MoveResult.Ended();
+    }
+
+    @Override
+    public <T> Optional<T> beforeFreeze(Job job, Supplier<T> action) {
+        return examined.contains(job.id()) ? Optional.of(action.get()) : Optional.empty();
     }
 
     private MoveResult perform(Job job, String node, Options options) throws OperatorException {
