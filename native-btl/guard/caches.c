@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "file_server.h"
 #include "running_calls.h"
 #include "support.h"
-#include "target.h"
 
 /* The oldest one is first. */
 static struct recent {
@@ -81,7 +81,7 @@ void caches_refresh(const char *path, bool has_timed_caches)
 	if (is_enabled && has_timed_caches)
 		await_expiry(path);
 	if (is_enabled)
-		target_exists_on_server(path);
+		file_server_has(path);
 }
 
 void caches_refresh_parents(const char *path)
@@ -90,7 +90,7 @@ void caches_refresh_parents(const char *path)
 
 	for (char *slash = strchr(parent + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
 		*slash = '\0';
-		target_exists_on_server(parent);
+		file_server_has(parent);
 		*slash = '/';
 	}
 }
@@ -100,6 +100,6 @@ void caches_follow_changes(int position)
 	for (struct recent *recent = recents; recent != NULL; recent = recent->next)
 		if (recent->position == position && !recent->is_followed) {
 			recent->is_followed = true;
-			target_refresh_directory(recent->path);
+			file_server_refresh_directory(recent->path);
 		}
 }

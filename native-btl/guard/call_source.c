@@ -10,7 +10,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
-#include "guard.h"
+#include "guard_state.h"
 #include "processes.h"
 
 #define DEVICE "/dev/fuse"

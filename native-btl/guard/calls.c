@@ -20,7 +20,7 @@
 
 #include "changes.h"
 #include "filter.h"
-#include "guard.h"
+#include "guard_state.h"
 #include "holders.h"
 #include "left_directories.h"
 #include "processes.h"

@@ -13,8 +13,6 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "guard.h"
-
 enum { X32_BIT = 0x40000000, WAIT_KILLABLE_RECV = 1 << 5, MAX_INSTRUCTIONS = 512 };
 enum { CHANGING_OPEN = O_ACCMODE | O_CREAT | O_TRUNC };
 

@@ -14,6 +14,9 @@
 /* Older headers lack this number. */
 enum { NR_FCHMODAT2 = 452 };
 
+/* Installs the filter in the calling process, which must be root. Returns the listener, or -1. */
+long guard_install_filter(void);
+
 /* Returns whether a call waits for the guard, at least with some arguments. */
 bool filter_may_hold(long number);
 

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "keeper_watch.h"
 #include "support.h"
 
 /* Held during a request. The descriptors change only with this lock. */
@@ -19,6 +20,7 @@ static struct sockaddr_in address = {.sin_family = AF_INET};
 static int own_position;
 static int64_t timeout_nanos;
 static volatile struct guard_state *state;
+static bool (*sync_part)(void);
 static pthread_t thread;
 static bool has_thread;
 
@@ -63,10 +65,10 @@ static void answer_roll_calls(void)
 
 	for (char message;;) {
 		poll((struct pollfd[]){{lease_channel, POLLIN, 0}, {GUARD_KEEPER, POLLIN, 0}}, 2, -1);
-		guard_exit_with_keeper();
-		if (!parts_receive(lease_channel, &message, 1) || (message == ROLL_SYNC && !guard_sync_part()))
+		exit_with_keeper();
+		if (!parts_receive(lease_channel, &message, 1) || (message == ROLL_SYNC && !sync_part()))
 			return;
-		if (is_abandoned || !guard_has_keeper()) {
+		if (is_abandoned || !keeper_is_alive()) {
 			poll(&(struct pollfd){GUARD_KEEPER, POLLIN, 0}, 1, -1);
 		} else if (message == ROLL_WITHDRAWN) {
 			is_joined = false;
@@ -95,7 +97,7 @@ static void *follow(void *unused)
 		if (state->deadline_nanos == 0)
 			return unused;
 		poll(NULL, 0, PARTS_POLL_MILLIS);
-		guard_exit_with_keeper();
+		exit_with_keeper();
 		replace_channels(open_channel((struct hello){.channel = CHANNEL_LEASE, .has_lost_changes = true}), -1);
 	}
 }
@@ -106,13 +108,14 @@ static void start_following(void)
 	has_thread = true;
 }
 
-void first_guard_start(const char *host, int position, long timeout_millis, struct guard_state *shared)
+void first_guard_start(const char *host, int position, long timeout_millis, struct guard_state *shared, bool (*sync)(void))
 {
 	address.sin_port = htons(GUARD_PORT);
 	inet_pton(AF_INET, host, &address.sin_addr);
 	own_position = position;
 	timeout_nanos = timeout_millis * MILLI_NANOS;
 	state = shared;
+	sync_part = sync;
 	start_following();
 }
 
@@ -143,7 +146,7 @@ static void await_withdrawal(void)
 {
 	while (state->deadline_nanos != 0) {
 		poll(NULL, 0, 1);
-		guard_exit_with_keeper();
+		exit_with_keeper();
 	}
 }
 

@@ -8,8 +8,11 @@
 /* The lease of the job, as a further part follows it. */
 extern const struct lease following_lease;
 
-/* Prepares the connections. If an earlier guard has left a deadline, lets the first guard withdraw the lease. */
-void first_guard_start(const char *address, int position, long timeout_millis, struct guard_state *state);
+/*
+ * Prepares the connections. If an earlier guard has left a deadline, lets the first guard withdraw the lease.
+ * `sync_part` waits until the servers have the files of this part, and returns false if the keeper ends meanwhile.
+ */
+void first_guard_start(const char *address, int position, long timeout_millis, struct guard_state *state, bool (*sync_part)(void));
 
 /* Connects to the guard of the first part's copy that a move has brought. Returns false after a failure. */
 bool first_guard_join(const char *move);

@@ -7,35 +7,16 @@
 #include "caches.h"
 #include "known_files.h"
 #include "new_names.h"
+#include "part_reports.h"
 #include "running_calls.h"
 #include "support.h"
 #include "undo_log.h"
 
 enum { MAX_DATA_BYTES = 16 << 20 };
 
-/* The last report of each part. Device numbers differ between nodes, so two files may count as one. */
-static struct report {
-	uint64_t *inodes;
-	size_t count;
-} reports[MAX_PARTS];
-
-static int reporting_end;
-
-struct part_set further_parts_holding(ino_t inode)
-{
-	struct part_set holding = {NO_PART, 0};
-
-	for (const struct report *report = reports; report < reports + reporting_end; report++)
-		if (report->count > 0 && bsearch(&(uint64_t){inode}, report->inodes, report->count, sizeof(uint64_t), compare_uint64) != NULL)
-			part_set_add(&holding, (int)(report - reports));
-	return holding;
-}
-
 static void take_report(int position, const struct request *request, void **data)
 {
-	free(reports[position].inodes);
-	reports[position] = (struct report){*data, request->data_bytes / sizeof(uint64_t)};
-	reporting_end = position < reporting_end ? reporting_end : position + 1;
+	part_reports_take(position, *data, request->data_bytes / sizeof(uint64_t));
 	*data = NULL;
 	running_calls_end_of_part(position, request->number);
 	caches_follow_changes(position);

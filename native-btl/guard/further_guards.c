@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 
 #include "further_calls.h"
+#include "keeper_watch.h"
 #include "support.h"
 #include "undo_log.h"
 
@@ -122,7 +123,7 @@ bool further_guards_exist(void)
 /* Repeats a step for each part until none is pending. A part may connect meanwhile. */
 static bool await_all(bool (*is_pending)(struct part *part, enum roll message), enum roll message, bool is_required)
 {
-	for (int64_t end = now_millis() + PARTS_TIMEOUT_MILLIS; is_required || now_millis() < end; guard_exit_with_keeper()) {
+	for (int64_t end = now_millis() + PARTS_TIMEOUT_MILLIS; is_required || now_millis() < end; exit_with_keeper()) {
 		struct pollfd pending[MAX_PARTS];
 		nfds_t pending_count = 0;
 

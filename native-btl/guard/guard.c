@@ -25,6 +25,7 @@
 #include "first_guard.h"
 #include "forwarding.h"
 #include "holders.h"
+#include "keeper_watch.h"
 #include "large_files.h"
 #include "lease.h"
 #include "left_directories.h"
@@ -51,6 +52,7 @@ enum { AFTER_SUCCESS_MILLIS = 30, AFTER_FAILURE_MILLIS = 1000 };
 static const char *directory;
 static int64_t copy_limit;
 static struct guard_state *state;
+static const struct lease *lease;
 static pid_t keeper, first_pid;
 static int first_process = -1, stop_signals, position, part_count;
 static bool has_started, has_ended, defers_end;
@@ -140,15 +142,10 @@ static bool sync_files(bool commits)
 	return false;
 }
 
-bool guard_has_keeper(void)
-{
-	return process_has_memory(keeper);
-}
-
-bool guard_sync_part(void)
+static bool sync_part(void)
 {
 	sync_files(false);
-	return guard_has_keeper();
+	return keeper_is_alive();
 }
 
 /* A rollback on NFS needs the proof that no late write of a surviving node can arrive. */
@@ -157,12 +154,6 @@ static __attribute__((noreturn)) void end(void)
 	await_input(GUARD_KEEPER, INT32_MAX);
 	state->has_synced_end = part_count > 1 && state->is_protected && file_systems_sync() == 0;
 	_exit(EXIT_SUCCESS);
-}
-
-void guard_exit_with_keeper(void)
-{
-	if (await_input(GUARD_KEEPER, 0))
-		end();
 }
 
 /* Guard.java describes the orders. Returns whether the undo log is whole. */
@@ -241,7 +232,7 @@ static void finish(void)
 
 	sync_files(false);
 	end_at_shutdown(state->is_protected && !defers_end ? (int)(quiet_end - now_millis()) : 0);
-	if (!guard_has_keeper())
+	if (!keeper_is_alive())
 		end();
 	lease->sync_parts();
 	pthread_mutex_lock(&changes_lock);
@@ -289,15 +280,17 @@ void guard_run(char *words, long count)
 	first_address = next_word(&words);
 	while (count-- > FIXED_WORDS)
 		target_ignore(next_word(&words));
+	keeper_watch_start(keeper, end);
 	holders_start(keeper);
 	if (part_count > 1)
 		caches_enable();
+	lease = position == 0 ? &own_lease : &following_lease;
+	undo_log_start(lease->withdraw);
 	if (position == 0) {
 		lease_start(directory, lease_name, lease_millis, part_count, state);
 	} else {
 		changes = &forwarding;
-		lease = &following_lease;
-		first_guard_start(first_address, position, lease_millis, state);
+		first_guard_start(first_address, position, lease_millis, state, sync_part);
 	}
 	tracer_start(keeper);
 	process_for_descendants(keeper, call_source_note_process);
@@ -307,7 +300,7 @@ void guard_run(char *words, long count)
 		poll(sources, 4, -1);
 		end_at_shutdown(0);
 		/* The kernel takes the memory of a keeper that ends, and then kills the job. Such a job must restart. */
-		if (sources[2].revents != 0 && !guard_has_keeper())
+		if (sources[2].revents != 0 && !keeper_is_alive())
 			break;
 		if (sources[2].revents != 0)
 			finish();

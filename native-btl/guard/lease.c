@@ -13,11 +13,10 @@
 #include <unistd.h>
 
 #include "further_guards.h"
+#include "keeper_watch.h"
 #include "support.h"
 
 enum { RENEWALS_PER_TIMEOUT = 6, RETRY_MICROS = 200000, NAME_BYTES = 256 };
-
-const struct lease *lease;
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static const char *directory, *owner; /* the owner is "MOVE.NODE" */
@@ -116,7 +115,7 @@ static bool protect(void)
 static void confirm(void)
 {
 	pthread_mutex_lock(&lock);
-	if (state->is_protected && guard_has_keeper())
+	if (state->is_protected && keeper_is_alive())
 		renew();
 	pthread_mutex_unlock(&lock);
 }
@@ -171,12 +170,10 @@ static void *renew_regularly(void *unused)
 	return unused;
 }
 
+const struct lease own_lease = {protect, confirm, sync_parts, withdraw, abandon};
+
 void lease_start(const char *path, const char *name, long timeout_millis, int part_count, struct guard_state *shared)
 {
-	static const struct lease own = {protect, confirm, sync_parts, withdraw, abandon};
-
-	lease = &own;
-
 	directory = path;
 	snprintf(present, sizeof(present), "%s", name);
 	owner = strchr(name + strlen("lease."), '.') + 1;

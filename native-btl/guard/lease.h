@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "guard.h"
+#include "guard_state.h"
 
 struct lease {
 	/* Allows other nodes to restart the job if the renewals stop. Returns false if a part has no deadline. */
@@ -23,8 +23,8 @@ struct lease {
 	bool (*abandon)(void);
 };
 
-/* The lease as this guard sees it. */
-extern const struct lease *lease;
+/* The lease as the first guard sees it. */
+extern const struct lease own_lease;
 
 /* Takes over a lease in a directory for all parts of the job, and starts the thread that renews it. */
 void lease_start(const char *directory, const char *name, long timeout_millis, int part_count, struct guard_state *state);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "file_server.h"
 #include "running_calls.h"
 #include "support.h"
 #include "undo_log.h"
@@ -109,7 +110,7 @@ bool new_name_was_taken(void)
 	struct name *name = just_recorded;
 
 	just_recorded = NULL;
-	if (name == NULL || name->calls > 1 || !target_exists_on_server(name->path))
+	if (name == NULL || name->calls > 1 || !file_server_has(name->path))
 		return false;
 	name->expected--;
 	return true;

@@ -4,6 +4,9 @@
 
 #include <stdbool.h>
 
+/* Part.java has the same limit. */
+enum { MAX_PARTS = 256 };
+
 struct part_set {
 	enum { NO_PART, ONE_PART, SEVERAL_PARTS } count;
 	int position; /* for ONE_PART; the guard's own part is 0 */

@@ -10,10 +10,11 @@
 #include <stdint.h>
 
 #include "changes.h"
-#include "guard.h"
+#include "guard_state.h"
+#include "part_set.h"
 
-/* PartNetworks.java has the same port, and Part.java the same limit. */
-enum { GUARD_PORT = 490, MAX_PARTS = 256, PARTS_VERSION = 1, BOOT_ID_BYTES = 40 };
+/* PartNetworks.java has the same port. */
+enum { GUARD_PORT = 490, PARTS_VERSION = 1, BOOT_ID_BYTES = 40 };
 
 /* A waiting guard checks its keeper at this interval. */
 enum { PARTS_POLL_MILLIS = 100 };

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/syscall.h>
 
-#include "parts.h"
+#include "part_set.h"
 #include "processes.h"
 #include "support.h"
 

@@ -13,6 +13,9 @@
 #define MILLI_NANOS 1000000LL
 #define SECOND_NANOS 1000000000LL
 
+/* Returns the directory of an absolute path, with its last slash, on the stack. */
+#define DIRECTORY_OF(path) strndupa(path, (size_t)(strrchr(path, '/') - (path) + 1))
+
 /* Compares two numbers for tsearch(3). */
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
 

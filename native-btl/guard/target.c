@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "caches.h"
+#include "file_server.h"
 #include "file_systems.h"
 #include "node_paths.h"
 #include "processes.h"
@@ -23,8 +24,6 @@
 #include "undo_log.h"
 
 enum { MAX_LINKS = 40, PROC_ROOT_INODE = 1 };
-
-#define DIRECTORY_OF(path) strndupa(path, (size_t)(strrchr(path, '/') - (path) + 1))
 
 static const char deleted_mark[] = " (deleted)";
 static char *ignored;
@@ -107,7 +106,7 @@ void target_of_node(struct target *target, const char *path)
 	if (stat(DIRECTORY_OF(path), &target->directory) != 0)
 		return;
 	if (caches_are_enabled() && file_system_is_nfs(target->directory.st_dev))
-		target_refresh_directory(path);
+		file_server_refresh_directory(path);
 	target->state = lstat(path, &target->status) == 0 ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
 }
 
@@ -144,33 +143,14 @@ bool target_may_change_directory(const struct target *name)
 	return access(DIRECTORY_OF(name->path), W_OK | X_OK) == 0;
 }
 
-static bool ask_server(const char *path, struct statx *status)
-{
-	return statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW | AT_STATX_FORCE_SYNC, STATX_BASIC_STATS, status) == 0;
-}
-
 void target_refresh(struct target *target)
 {
 	struct statx status;
 
-	if (ask_server(target->path, &status) && status.stx_ino == target->status.st_ino) {
+	if (file_server_status(target->path, &status) && status.stx_ino == target->status.st_ino) {
 		target->status.st_size = (off_t)status.stx_size;
 		target->status.st_mtim = (struct timespec){status.stx_mtime.tv_sec, status.stx_mtime.tv_nsec};
 	}
-}
-
-void target_refresh_directory(const char *path)
-{
-	struct statx status;
-
-	ask_server(DIRECTORY_OF(path), &status);
-}
-
-bool target_exists_on_server(const char *path)
-{
-	struct statx status;
-
-	return ask_server(DIRECTORY_OF(path), &status) && ask_server(path, &status);
 }
 
 bool target_has_name(const struct target *target)

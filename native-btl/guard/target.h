@@ -46,14 +46,8 @@ bool target_may_change_directory(const struct target *name);
 /* Returns whether a target is on a disk of this node, or in its memory. */
 bool target_is_local(const struct target *target);
 
-/* Makes NFS check the cached names in the directory of a path again, if that directory has changed. */
-void target_refresh_directory(const char *path);
-
 /* Replaces the status of a present file by that of its server. */
 void target_refresh(struct target *target);
-
-/* Returns whether a name exists, even if this node has cached its absence. */
-bool target_exists_on_server(const char *path);
 
 /* Returns false for an open file that was removed. NFS and FUSE give such a file a hidden name. */
 bool target_has_name(const struct target *target);

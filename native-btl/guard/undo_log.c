@@ -11,13 +11,14 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#include "lease.h"
 #include "support.h"
 
 enum { ADLER_MODULUS = 65521, ADLER_RUN = 256 };
 
 /* UndoLog.java reads no more changes than this. */
 enum { MAX_RECORDS = 16 << 20 };
+
+static void (*withdraw_checkpoint)(const char *cause);
 
 /* The path and the data follow. The checksum is Adler-32 of all later bytes of the record. */
 struct head {
@@ -40,6 +41,11 @@ bool undo_log_is_whole(void)
 	return file >= 0;
 }
 
+void undo_log_start(void (*withdraw)(const char *cause))
+{
+	withdraw_checkpoint = withdraw;
+}
+
 void undo_log_give_up(const char *format, ...)
 {
 	char cause[2 * PATH_MAX];
@@ -48,7 +54,7 @@ void undo_log_give_up(const char *format, ...)
 	va_start(arguments, format);
 	vsnprintf(cause, sizeof(cause), format, arguments);
 	va_end(arguments);
-	lease->withdraw(cause);
+	withdraw_checkpoint(cause);
 	if (file >= 0)
 		close(file);
 	file = -1;

@@ -24,6 +24,9 @@ enum undo_kind {
 	UNDO_CLONED
 };
 
+/* Precedes all other calls. `withdraw` returns when no other node can restart the job. */
+void undo_log_start(void (*withdraw)(const char *cause));
+
 /* Begins the log with a number in a directory. The earlier log gets no more records. */
 void undo_log_begin(const char *directory, const char *number);
 

@@ -9,8 +9,8 @@
 
 #include "caches.h"
 #include "file_systems.h"
-#include "further_calls.h"
 #include "holders.h"
+#include "part_reports.h"
 #include "reader.h"
 #include "running_calls.h"
 #include "support.h"

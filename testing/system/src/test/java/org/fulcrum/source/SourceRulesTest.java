@@ -8,9 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.fulcrum.lab.Checkout;
 import org.junit.jupiter.api.Test;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class SourceRulesTest {
     private static final Path REPOSITORY = Checkout.own();
     private static final int MAX_CLASSES = 40;
+    private static final Pattern INCLUDE = Pattern.compile("#include \"(\\w+)\\.h\"");
     private static final Pattern SHELL_SCRIPT = Pattern.compile("#!.*\\b(ba)?sh\\n");
 
     @Test
@@ -52,5 +56,27 @@ class SourceRulesTest {
                 .start();
         assertEquals("", new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
         assertEquals(0, check.waitFor());
+    }
+
+    /** A C file and its header count as one unit. */
+    @Test
+    void filesOfTheGuardHaveNoCycleOfIncludes() throws IOException {
+        Map<String, Set<String>> included = new TreeMap<>();
+        for (Path file : SourceFiles.all()) {
+            if (file.startsWith("native-btl/guard")) {
+                String unit = String.valueOf(file.getFileName()).replaceFirst("\\.[ch]$", "");
+                Set<String> others = included.computeIfAbsent(unit, _ -> new TreeSet<>());
+                INCLUDE.matcher(Files.readString(REPOSITORY.resolve(file)))
+                        .results()
+                        .forEach(found -> others.add(found.group(1)));
+                others.remove(unit);
+            }
+        }
+        assertTrue(included.getOrDefault("guard", Set.of()).contains("lease"), included.toString());
+        boolean hasShrunk = true;
+        while (hasShrunk) {
+            hasShrunk = included.values().removeIf(others -> Collections.disjoint(others, included.keySet()));
+        }
+        assertEquals(Set.of(), included.keySet());
     }
 }
