@@ -21,6 +21,7 @@ import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.JobStore;
+import org.fulcrum.runtime.jobmanager.fence.FenceCommand;
 import org.fulcrum.runtime.jobmanager.fence.Fencing;
 import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;
 import org.fulcrum.runtime.jobmanager.survey.SiteJobs;
@@ -118,9 +119,8 @@ public final class NodeJobs implements JobHome, AutoCloseable {
         Fencing fencing = new Fencing(
                 () -> config.current().fence(),
                 () -> site.contacts(parts.archive.losses()),
-                parts.moves,
-                parts.archive,
-                parts.access);
+                ports,
+                new FenceCommand(parts.archive, parts.access));
         lifecycle = JobLifecycle.connect(
                 ports,
                 SlurmPorts.ofMachine(config, parts.slurm.watch(), parts.engine::activities),

@@ -9,6 +9,7 @@ import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.wire.RecordFiles;
+import org.fulcrum.runtime.wire.RecordStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,14 +19,18 @@ final class PlanStore {
     private static final int VERSION = 1;
     private static final String NAME = "latest";
 
-    private final RecordFiles<RebootPlan> files;
+    private final RecordStore<RebootPlan> files;
     private volatile Optional<RebootPlan> plan = Optional.empty();
 
     /** The nodes of a plan that have not been rebooted yet. */
     private volatile Set<String> due = Set.of();
 
     PlanStore(Path stateDirectory) {
-        files = new RecordFiles<>(stateDirectory.resolve("reboot"), ".plan", RebootPlan.class, VERSION);
+        this(new RecordFiles<>(stateDirectory.resolve("reboot"), ".plan", RebootPlan.class, VERSION));
+    }
+
+    PlanStore(RecordStore<RebootPlan> files) {
+        this.files = files;
         try {
             files.readAll().stream().findFirst().ifPresent(this::set);
         } catch (IOException e) {

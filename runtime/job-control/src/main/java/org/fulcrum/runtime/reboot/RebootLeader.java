@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.work.NodeClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the rolling reboot that this node leads. One thread calls {@link #run}. */
 final class RebootLeader {
     private static final Logger LOG = LoggerFactory.getLogger(RebootLeader.class);
-    private static final long POLL_NANOS = 500_000_000;
+    private static final Duration POLL = Duration.ofMillis(500);
 
     /** Time in which the other nodes appear after this runtime has started. */
     private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -32,7 +32,8 @@ final class RebootLeader {
     private final PlanStore store;
     private final RebootPlan first;
     private final Supplier<Duration> timeout;
-    private final long startNanos = System.nanoTime();
+    private final NodeClock clock;
+    private final long startNanos;
     private final Set<String> informed = new HashSet<>();
     private List<?> essenceAtStandbys = List.of();
     private volatile boolean isStopped;
@@ -42,6 +43,8 @@ final class RebootLeader {
         this.store = store;
         this.first = first;
         this.timeout = timeout;
+        clock = requests.site().clock();
+        startNanos = clock.nanos();
     }
 
     /** Leaves the rest to the next runtime. */
@@ -74,9 +77,9 @@ final class RebootLeader {
                         LogEvent.REBOOT_FAILED,
                         "a step of the rolling reboot has failed, trying again: {}",
                         Failures.describe(e));
-                LockSupport.parkNanos(10 * POLL_NANOS);
+                clock.sleep(POLL.multipliedBy(10));
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            clock.sleep(POLL);
         }
     }
 
@@ -91,7 +94,7 @@ final class RebootLeader {
 
     private void step(RebootPlan before) throws IOException {
         Set<String> present = requests.nodes();
-        boolean isJoining = System.nanoTime() - startNanos < JOIN_NANOS;
+        boolean isJoining = clock.nanos() - startNanos < JOIN_NANOS;
         if (isJoining
                 && !before.standbys().isEmpty()
                 && before.standbys().stream().noneMatch(present::contains)) {
@@ -107,7 +110,7 @@ final class RebootLeader {
         RebootSteps.Turn turn = RebootSteps.next(
                 isJoining ? withoutSilence(plan) : plan,
                 requests.probe(RebootSteps.toProbe(plan)),
-                System.currentTimeMillis(),
+                clock.epochMillis(),
                 limit);
         plan = update(plan, Succession.withStandbys(turn.plan(), requests.possibleLeaders()));
         if (!essenceAtStandbys.equals(plan.essence())) {
@@ -127,8 +130,8 @@ final class RebootLeader {
     }
 
     /** No node is dead only because this daemon was down. */
-    private static RebootPlan withoutSilence(RebootPlan plan) {
-        long now = System.currentTimeMillis();
+    private RebootPlan withoutSilence(RebootPlan plan) {
+        long now = clock.epochMillis();
         return plan.with(plan.nodes().stream().map(node -> node.seen(now)).toList(), plan.warnings());
     }
 
@@ -146,7 +149,7 @@ final class RebootLeader {
     }
 
     private boolean isOwnReboot(RebootPlan.Node node) {
-        return node.name().equals(requests.membership().name()) && node.stage() != RebootStage.WAITING;
+        return node.name().equals(requests.site().self()) && node.stage() != RebootStage.WAITING;
     }
 
     /** A failed node keeps the cause of its failure. */

@@ -11,44 +11,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.request.DrainOptions;
 import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.archive.PackedJson;
-import org.fulcrum.runtime.cluster.message.NodeReport;
-import org.fulcrum.runtime.core.gossip.MemberTable;
-import org.fulcrum.runtime.member.membership.Membership;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 
 /** Sends the requests of a rolling reboot to the nodes of the site. Thread-safe. */
-record RebootRequests(Membership membership) {
+record RebootRequests(RebootSite site) {
 
-    private static final long TIMEOUT_SECONDS = 25;
     private static final int MAX_AT_ONCE = 64;
     private static final int MAX_COPIES = 16;
 
     /** Returns this node and the other nodes of the site that are present. */
     Set<String> nodes() {
-        return Stream.concat(
-                        Stream.of(membership.name()),
-                        membership.otherNodesOfSite().stream().map(MemberTable.Row::name))
+        return Stream.concat(Stream.of(site.self()), site.otherNodes().keySet().stream())
                 .collect(Collectors.toSet());
-    }
-
-    <R> CompletableFuture<R> send(String node, NodeRequest<R> request, Caller caller) {
-        return membership
-                .controlPlane()
-                .requests()
-                .send(node, request, caller)
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns the answers of those nodes that give one. */
@@ -59,7 +43,7 @@ record RebootRequests(Membership membership) {
                 .filter(present::contains)
                 .gather(Gatherers.windowFixed(MAX_AT_ONCE))
                 .forEach(batch -> CompletableFuture.allOf(batch.stream()
-                                .map(node -> send(node, request, Caller.runtimeOf(membership.name()))
+                                .map(node -> site.send(node, request, Caller.runtimeOf(site.self()))
                                         .thenAccept(answer -> answers.put(node, answer))
                                         .exceptionally(_ -> null))
                                 .toArray(CompletableFuture<?>[]::new))
@@ -69,13 +53,7 @@ record RebootRequests(Membership membership) {
 
     /** Returns the present nodes whose release can take over a reboot. */
     Set<String> possibleLeaders() {
-        return nodes().stream()
-                .filter(name -> membership
-                        .controlPlane()
-                        .releaseOf(name)
-                        .filter(NodeRelease::isSupported)
-                        .isPresent())
-                .collect(Collectors.toSet());
+        return nodes().stream().filter(site::canLead).collect(Collectors.toSet());
     }
 
     Map<String, Probe> probe(Map<String, RebootRequest.Question> questions) {
@@ -104,20 +82,20 @@ record RebootRequests(Membership membership) {
 
     /** Returns the copies of the nodes that are likely to have the latest one: standbys, and then closed nodes. */
     List<RebootPlan> copiesOf(RebootPlan plan) {
-        return plansOf(membership.otherNodesOfSite().stream()
-                .filter(row -> !row.name().equals(plan.leader()))
-                .sorted(Comparator.comparing((MemberTable.Row<NodeReport> row) ->
-                                !plan.standbys().contains(row.name()))
-                        .thenComparing(row -> row.report().availability().isOpen()))
+        return plansOf(site.otherNodes().entrySet().stream()
+                .filter(node -> !node.getKey().equals(plan.leader()))
+                .sorted(Comparator.comparing((Map.Entry<String, Boolean> node) ->
+                                !plan.standbys().contains(node.getKey()))
+                        .thenComparing(Map.Entry::getValue))
                 .limit(MAX_COPIES)
-                .map(MemberTable.Row::name)
+                .map(Map.Entry::getKey)
                 .toList());
     }
 
     /** Gives other nodes the plan. Returns the answers of those that know why it must stop. */
     Map<String, String> copy(RebootPlan plan, Collection<String> names) {
         List<String> others =
-                names.stream().filter(name -> !name.equals(membership.name())).toList();
+                names.stream().filter(name -> !name.equals(site.self())).toList();
         Map<String, String> stops = new HashMap<>();
         if (!others.isEmpty()) {
             stops.putAll(sendToEach(others, new RebootRequest.CopyPlan(PackedJson.pack(plan.summary()))));
@@ -135,7 +113,7 @@ record RebootRequests(Membership membership) {
      * Sends an order in the name of the administrator. {@code timeout} applies to the reboot, and again to the check.
      */
     CompletableFuture<?> order(RebootPlan plan, RebootSteps.Order order, Duration timeout) {
-        Caller caller = new Caller(plan.by(), Role.ADMIN, membership.name(), 0);
+        Caller caller = new Caller(plan.by(), Role.ADMIN, site.self(), 0);
         RebootPlan.Node node = order.node();
         int keepSeconds = node.before() == NodeAvailability.State.OPEN
                 ? (int) downtimeFor(timeout).toSeconds()
@@ -157,6 +135,6 @@ record RebootRequests(Membership membership) {
                     case DRAINING, DRAINED -> new JobRequest.Drain(drain, node.reasonBefore());
                 };
         };
-        return send(order.kind() == RebootSteps.Kind.RELEASE ? membership.name() : node.name(), request, caller);
+        return site.send(order.kind() == RebootSteps.Kind.RELEASE ? site.self() : node.name(), request, caller);
     }
 }

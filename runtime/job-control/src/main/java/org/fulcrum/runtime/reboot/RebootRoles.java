@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.work.SystemWork;
+import org.fulcrum.runtime.work.NodeClock;
+import org.fulcrum.runtime.work.Workers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +17,8 @@ final class RebootRoles {
     private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(5);
 
     private final String self;
+    private final NodeClock clock;
+    private final Workers workers;
     private final RebootRequests requests;
     private final PlanStore store;
     private final Supplier<Duration> timeout;
@@ -31,7 +34,9 @@ final class RebootRoles {
         this.store = store;
         this.timeout = timeout;
         this.onEnd = onEnd;
-        self = requests.membership().name();
+        self = requests.site().self();
+        clock = requests.site().clock();
+        workers = requests.site().workers();
     }
 
     /** Takes the role that the stored plan gives this node. Does not block. */
@@ -41,12 +46,12 @@ final class RebootRoles {
         if (plan == null) {
             return;
         }
-        heardMillis = SystemWork.INSTANCE.millis();
+        heardMillis = clock.millis();
         if (plan.leader().equals(self)
                 && leader.filter(running -> running.leads(plan)).isEmpty()) {
             RebootLeader started = new RebootLeader(requests, store, plan, timeout);
             leader = Optional.of(started);
-            SystemWork.INSTANCE.start("rolling reboot", () -> {
+            workers.start("rolling reboot", () -> {
                 started.run();
                 onEnd.run();
                 follow();
@@ -54,7 +59,7 @@ final class RebootRoles {
         }
         if (plan.standbys().contains(self)) {
             // The leader's answer has the warnings, which a copy lacks.
-            SystemWork.INSTANCE.schedule(Duration.ZERO, standsBy ? this::askLeader : this::standBy);
+            workers.schedule(Duration.ZERO, standsBy ? this::askLeader : this::standBy);
             standsBy = true;
         }
     }
@@ -65,7 +70,7 @@ final class RebootRoles {
                 && store.get()
                         .filter(plan -> !plan.hasEnded() && !plan.leader().equals(self))
                         .isPresent()) {
-            SystemWork.INSTANCE.schedule(STANDBY_INTERVAL, () -> {
+            workers.schedule(STANDBY_INTERVAL, () -> {
                 if (askLeader()) {
                     onEnd.run();
                 } else {
@@ -80,7 +85,7 @@ final class RebootRoles {
         try {
             Optional<RebootPlan> current = store.get().flatMap(plan -> requests.planOf(plan.leader()));
             if (current.isPresent()) {
-                heardMillis = SystemWork.INSTANCE.millis();
+                heardMillis = clock.millis();
                 RebootPlan unusedLatest = store.merge(current.get());
             }
             return current.isPresent();
@@ -108,15 +113,14 @@ final class RebootRoles {
                             .filter(plan -> !plan.hasEnded() && plan.standbys().contains(self))
                             .isPresent();
             if (standsBy) {
-                SystemWork.INSTANCE.schedule(STANDBY_INTERVAL, this::standBy);
+                workers.schedule(STANDBY_INTERVAL, this::standBy);
             }
         }
     }
 
     private boolean mustTakeOver() {
         return store.get()
-                .filter(plan ->
-                        Succession.isDue(plan, self, SystemWork.INSTANCE.millis() - heardMillis, requests.nodes()))
+                .filter(plan -> Succession.isDue(plan, self, clock.millis() - heardMillis, requests.nodes()))
                 .isPresent();
     }
 
@@ -129,7 +133,7 @@ final class RebootRoles {
         }
         boolean hasNewLeader = !latest.isSameAs(before) || !latest.leader().equals(before.leader());
         if (hasNewLeader) {
-            heardMillis = SystemWork.INSTANCE.millis();
+            heardMillis = clock.millis();
         }
         return !hasNewLeader && !latest.hasEnded();
     }
@@ -138,8 +142,7 @@ final class RebootRoles {
     void takeOver(String stop) throws IOException {
         RebootPlan plan = store.get().orElseThrow();
         LOG.warn(LogEvent.REBOOT_STEP, "taking over the rolling reboot, because {} does not answer", plan.leader());
-        RebootPlan unusedLatest =
-                store.merge(Succession.takeOver(plan.stopped(stop), self, System.currentTimeMillis()));
+        RebootPlan unusedLatest = store.merge(Succession.takeOver(plan.stopped(stop), self, clock.epochMillis()));
         follow();
     }
 

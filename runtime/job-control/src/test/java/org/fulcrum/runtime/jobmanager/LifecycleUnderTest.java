@@ -2,7 +2,6 @@ package org.fulcrum.runtime.jobmanager;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCause;
@@ -17,6 +16,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Protection;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
+import org.fulcrum.runtime.jobmanager.fence.Fencing;
 import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfers;
@@ -31,12 +31,13 @@ import org.fulcrum.runtime.wire.RecordStore;
 public final class LifecycleUnderTest {
     private final JobLifecycle lifecycle;
 
-    /** Connects the steps as a node does, without fencing. */
+    /** Connects the steps as a node does. */
     public LifecycleUnderTest(
             JobPorts ports,
             SlurmPorts slurm,
             RecordStore<UnguardedJobs.Request> unguarded,
-            RecordStore<PartTransfer> transfers) {
+            RecordStore<PartTransfer> transfers,
+            Fencing fencing) {
         lifecycle = JobLifecycle.connect(
                 ports,
                 slurm,
@@ -44,7 +45,7 @@ public final class LifecycleUnderTest {
                         new JobEvents(_ -> {}),
                         new UnguardedJobs(unguarded),
                         transfers,
-                        (_, _) -> Set.of(),
+                        fencing::tend,
                         new JobMoveTimes(Stream::empty),
                         _ -> false,
                         () -> "root",
@@ -107,8 +108,8 @@ public final class LifecycleUnderTest {
         return lifecycle.protection().checkpoint(job);
     }
 
-    public MoveResult joinCheckpoint(Job part) {
-        return lifecycle.protection().join(part, CheckpointPeers.NONE);
+    public MoveResult joinCheckpoint(Job part, CheckpointPeers peers) {
+        return lifecycle.protection().join(part, peers);
     }
 
     public MoveResult guardPart(Job part, Protection wanted, boolean isLate) {

@@ -1,19 +1,25 @@
 package org.fulcrum.runtime.reboot;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.job.NodeNeed;
-import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.request.DrainOptions;
+import org.fulcrum.runtime.api.request.JobRequest;
+import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
+import org.fulcrum.runtime.security.Caller;
+import org.fulcrum.runtime.wire.RecordStore;
 
-/** Lets the real {@link RebootSteps} lead the nodes of a simulation. */
+/**
+ * Gives one simulated daemon the real leader, standby and plan of rolling reboots. A model replaces {@link RebootHost}.
+ */
 public final class RebootUnderTest {
     /** Max time for which a stored job waits for its nodes. */
     public static final int KEEP_SECONDS = 400;
@@ -32,65 +38,67 @@ public final class RebootUnderTest {
 
     /** A node of the simulation. */
     public interface Host {
-        /** Returns empty while the node does not answer. */
-        Optional<Report> report();
+        Report report();
 
         void setDrain(Optional<JobDrainOrder> order);
 
         void reboot();
 
-        /** Lets the stored jobs start elsewhere that wait for this node. */
-        void releaseRooms();
+        /** Lets the stored jobs start elsewhere that wait for a node. */
+        void releaseRooms(String node);
     }
 
-    private final Function<String, Host> hosts;
-    private RebootPlan plan;
+    private final Host host;
+    private final SharedPlan shared;
 
-    public RebootUnderTest(RebootOrder order, Function<String, Host> hosts, long nowMillis) {
-        this.hosts = hosts;
-        plan = RebootPlan.of(order, "", "root", nowMillis);
+    public RebootUnderTest(RebootSite site, RecordStore<RebootPlan> disk, Host host) {
+        this.host = host;
+
+        shared = new SharedPlan(site, new PlanStore(disk), () -> TIMEOUT, () -> {}, () -> {});
     }
 
-    public RebootPlan plan() {
-        return plan;
+    public void start() {
+        shared.start();
     }
 
-    /** Lets a standby continue from its copy of the plan. */
-    public void changeLeader(long nowMillis) {
-        plan = Succession.takeOver(plan.summary(), "", nowMillis);
-    }
-
-    public void step(long nowMillis) {
-        Map<String, Probe> probes = new HashMap<>();
-        RebootSteps.toProbe(plan)
-                .forEach((name, question) ->
-                        hosts.apply(name).report().ifPresent(report -> probes.put(name, probe(report, question))));
-        RebootSteps.Turn turn = RebootSteps.next(plan, probes, nowMillis, TIMEOUT);
-        plan = turn.plan();
-        for (RebootSteps.Order order : turn.orders()) {
-            carryOut(order.kind(), hosts.apply(order.node().name()));
-            plan = plan.with(order.next());
-        }
-    }
-
-    private void carryOut(RebootSteps.Kind kind, Host host) {
-        switch (kind) {
-            case DRAIN ->
+    /** Carries out a request that a rolling reboot sends. */
+    public <R> R answer(NodeRequest<R> request, Caller caller) throws OperatorException {
+        switch (request) {
+            case RebootRequest.OfPlan<R> r -> {
+                try {
+                    return request.cast(shared.answer(r, caller));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            case RebootRequest.ProbeNode r -> {
+                return request.cast(SharedPlan.json(probe(host.report(), r.question())));
+            }
+            case JobRequest.Drain(DrainOptions options, String _) ->
                 host.setDrain(Optional.of(new JobDrainOrder(
                         false,
                         Optional.empty(),
-                        plan.hibernates(),
+                        options.hibernates(),
                         Set.of(),
-                        false,
-                        plan.hibernates() ? KEEP_SECONDS : 0,
+                        options.onlyCloses(),
+                        Math.min(options.keepSeconds(), KEEP_SECONDS),
                         false)));
-            case CLOSE ->
-                host.setDrain(Optional.of(new JobDrainOrder(false, Optional.empty(), false, Set.of(), true, 0, false)));
-            case RESTORE -> host.setDrain(Optional.empty());
-            case RESTART -> host.reboot();
-            case RELEASE -> host.releaseRooms();
-            case CHECK -> {}
-            case RESERVE -> throw new AssertionError("no blocker of the simulation has a time limit");
+            case NodeRequest.ChangeAvailability _ -> host.setDrain(Optional.empty());
+            case RebootRequest.RestartNode r -> restart(r.boot());
+            case RebootRequest.ReleaseRooms r -> host.releaseRooms(r.node());
+            case RebootRequest.CheckNode _ -> {}
+            default -> throw new AssertionError("no rolling reboot of the simulation needs " + request);
+        }
+        return request.cast("the leader reads no such result");
+    }
+
+    private void restart(String boot) throws OperatorException {
+        Report report = host.report();
+        if (boot.equals(Integer.toString(report.boot))) {
+            if (report.drain.isEmpty() || !report.needs.isEmpty()) {
+                throw new OperatorException("not-drained", "the node is not empty");
+            }
+            host.reboot();
         }
     }
 

@@ -9,8 +9,15 @@ import org.fulcrum.runtime.api.reboot.RebootOrder;
  * @param <R> the type of the result
  */
 public sealed interface RebootRequest<R> extends JobRequest<R>, SlowRequest {
+    /**
+     * A request about the plan, which the nodes share. The other requests are about the asked node itself.
+     *
+     * @param <R> the type of the result
+     */
+    sealed interface OfPlan<R> extends RebootRequest<R> {}
+
     /** A request whose result is that of {@code fulcrum reboot --status --json}. */
-    sealed interface WithStatus extends RebootRequest<JsonText> {}
+    sealed interface WithStatus extends OfPlan<JsonText> {}
 
     /** Lets the node lead a rolling reboot. */
     record StartReboot(RebootOrder order) implements WithStatus {}
@@ -22,10 +29,10 @@ public sealed interface RebootRequest<R> extends JobRequest<R>, SlowRequest {
     record CancelReboot(boolean asksLeader) implements WithStatus {}
 
     /** Returns why the nodes of an order cannot be rebooted. */
-    record PreviewReboot(RebootOrder order) implements RebootRequest<List<String>> {}
+    record PreviewReboot(RebootOrder order) implements OfPlan<List<String>> {}
 
     /** Gives the node a copy of the leader's plan. Returns why the reboot must stop, or an empty text. */
-    record CopyPlan(String packedPlan) implements RebootRequest<String> {}
+    record CopyPlan(String packedPlan) implements OfPlan<String> {}
 
     /** Returns the state of the node. */
     record ProbeNode(Question question) implements RebootRequest<JsonText> {}

@@ -7,35 +7,24 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.api.ClusterEvent;
-import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.archive.NodeArchive;
 import org.fulcrum.runtime.core.residency.FenceVerdict;
-import org.fulcrum.runtime.job.move.JobMoves;
+import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.member.access.NodeAccess;
-import org.fulcrum.runtime.member.access.Operation;
-import org.fulcrum.runtime.member.config.ConfiguredCommand;
 import org.fulcrum.runtime.member.config.NodeConfig;
-import org.fulcrum.runtime.security.Action;
-import org.fulcrum.runtime.security.Caller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@code fence.command}, and notes each success in the directories of the node's jobs. Only one thread may call
- * it.
+ * Decides which nodes are switched off, and notes each success in the directories of the node's jobs. Only one thread
+ * may call it.
  */
 public final class Fencing {
     private static final Logger LOG = LoggerFactory.getLogger(Fencing.class);
-
-    private static final String REASON = "a protected job has lost its lease";
 
     /** The time between two attempts for one node doubles from the first of these times to the second. */
     private static final Duration MIN_PAUSE = Duration.ofSeconds(10);
@@ -44,9 +33,8 @@ public final class Fencing {
 
     private final Supplier<NodeConfig.FenceRules> rules;
     private final Supplier<SiteContacts> site;
-    private final JobMoves moves;
-    private final NodeArchive archive;
-    private final NodeAccess access;
+    private final JobPorts ports;
+    private final PowerSwitch power;
     private final Map<String, Run> runs = new HashMap<>();
     private final Map<String, Retry> retries = new HashMap<>();
     private final Map<String, String> reportedCauses = new HashMap<>();
@@ -70,16 +58,11 @@ public final class Fencing {
 
     /** Prepares the work. The rules may change at any time. */
     public Fencing(
-            Supplier<NodeConfig.FenceRules> rules,
-            Supplier<SiteContacts> site,
-            JobMoves moves,
-            NodeArchive archive,
-            NodeAccess access) {
+            Supplier<NodeConfig.FenceRules> rules, Supplier<SiteContacts> site, JobPorts ports, PowerSwitch power) {
         this.rules = rules;
         this.site = site;
-        this.moves = moves;
-        this.archive = archive;
-        this.access = access;
+        this.ports = ports;
+        this.power = power;
     }
 
     /**
@@ -118,7 +101,7 @@ public final class Fencing {
                 Retry last = retries.get(node);
                 Duration pause =
                         last == null ? MIN_PAUSE : Collections.min(List.of(last.pause.multipliedBy(2), MAX_PAUSE));
-                retries.put(node, new Retry(System.nanoTime() + pause.toNanos(), pause));
+                retries.put(node, new Retry(ports.clock().nanos() + pause.toNanos(), pause));
                 switchedOff.addAll(run.success.join() ? run.copies : List.of());
             }
         });
@@ -126,13 +109,14 @@ public final class Fencing {
 
     private boolean isDue(String node) {
         Retry retry = retries.get(node);
-        return retry == null || System.nanoTime() - retry.dueNanos >= 0;
+        return retry == null || ports.clock().nanos() - retry.dueNanos >= 0;
     }
 
     /** The time of the directory stands for the last renewal. So the proof waits until the lease has ended. */
     private void storeProof(ListedCheckpoint checkpoint) {
         try {
-            moves.checkpoints()
+            ports.moves()
+                    .checkpoints()
                     .noteNodeOff(checkpoint.entry(), checkpoint.label().job().position());
         } catch (IOException | RuntimeException e) {
             LOG.warn(
@@ -155,9 +139,13 @@ public final class Fencing {
                         .toList();
                 Run run = new Run(ofNode.stream().map(Copy::of).toList(), new CompletableFuture<>());
                 runs.put(node, run);
-                Thread.ofPlatform().daemon().name("fence " + node).start(() -> {
+                List<String> jobs = ofNode.stream()
+                        .filter(ListedCheckpoint::lacksProof)
+                        .map(checkpoint -> checkpoint.entry().jobId())
+                        .toList();
+                ports.workers().start("fence " + node, () -> {
                     try {
-                        run.success.complete(fence(node, ofNode, present));
+                        run.success.complete(power.switchOff(node, jobs, present));
                     } finally {
                         run.success.complete(false);
                         onEnd.run();
@@ -166,38 +154,11 @@ public final class Fencing {
             }
             case SPARE -> {
                 if (!verdict.cause().equals(reportedCauses.put(node, verdict.cause()))) {
-                    String text = node + " is not switched off: " + verdict.cause();
-                    LOG.warn(LogEvent.FENCE_SKIPPED, "{}", text);
-                    archive.fenceEnded(node, ClusterEvent.Result.REFUSED, text, REASON);
+                    power.reportSpared(node, verdict.cause());
                 }
             }
             case WAIT, IGNORE -> {}
         }
         return verdict.kind() == FenceVerdict.Kind.FENCE || verdict.kind() == FenceVerdict.Kind.WAIT;
-    }
-
-    private boolean fence(String node, List<ListedCheckpoint> ofNode, NodeConfig.FenceRules present) {
-        Caller runtime = Caller.runtimeOf(access.people().self().name());
-        Operation operation = Operation.on(
-                Action.FENCE,
-                node,
-                ofNode.stream()
-                        .filter(ListedCheckpoint::lacksProof)
-                        .map(checkpoint -> checkpoint.entry().jobId())
-                        .collect(Collectors.joining(" ", "ended leases: ", "")));
-        LOG.warn(LogEvent.FENCE_STARTED, "running fence.command for {}; {}", node, operation.detail());
-        Optional<String> failure = ConfiguredCommand.run(present.command(), present.timeout(), node);
-        if (failure.isPresent()) {
-            String text = "fence.command for " + node + " " + failure.get();
-            LOG.error(LogEvent.FENCE_FAILED, "{}; its jobs restart without the proof that it is off", text);
-            OperatorException unusedError =
-                    access.auditFailure(runtime, operation, new OperatorException("fence-failed", text));
-            archive.fenceEnded(node, ClusterEvent.Result.FAILED, text, REASON);
-            return false;
-        }
-        LOG.warn(LogEvent.FENCE_DONE, "fence.command has switched {} off", node);
-        access.auditSuccess(runtime, operation);
-        archive.fenceEnded(node, ClusterEvent.Result.DONE, "fence.command has switched " + node + " off", REASON);
-        return true;
     }
 }

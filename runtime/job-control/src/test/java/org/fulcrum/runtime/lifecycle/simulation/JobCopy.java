@@ -33,9 +33,6 @@ final class JobCopy {
     /** Empty unless the job is protected. */
     Optional<VirtualGuard> guard = Optional.empty();
 
-    /** The checkpoint to which this further part was last invited. */
-    Optional<VirtualBarrier> barrier = Optional.empty();
-
     /** The copies of the further parts that have restarted with this first part. */
     List<JobCopy> restartedParts = List.of();
 
@@ -57,6 +54,7 @@ final class JobCopy {
             return;
         }
         isFrozen = false;
+        machine.cluster.time.require(!owner.isFinished, "a finished job runs again");
         machine.cluster.time.require(
                 owner.running().stream()
                                 .filter(other -> other.job.id().equals(job.id()))

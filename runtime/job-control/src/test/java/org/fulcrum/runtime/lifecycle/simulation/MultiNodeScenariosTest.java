@@ -42,7 +42,7 @@ class MultiNodeScenariosTest {
     void storedJobKeepsItsOtherNodeFromTheQueue() {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = startBesideQueue(cluster);
-            RebootUnderTest reboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
+            RebootWatch reboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
 
             assertTrue(cluster.time.runUntil(60_000, () -> reboot.plan().hasEnded()));
             assertEquals(
@@ -60,7 +60,7 @@ class MultiNodeScenariosTest {
         try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
             UserJob job = startBesideQueue(cluster);
             cluster.machine("n1").bootMillis = 9_000_000;
-            RebootUnderTest unusedReboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
+            RebootWatch unusedReboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
 
             cluster.time.run(RebootUnderTest.KEEP_SECONDS * 1000L - 10_000);
             assertEquals(List.of(inSlurm(cluster, job).reservation()), cluster.slurm.model.leftovers());
@@ -109,7 +109,7 @@ class MultiNodeScenariosTest {
                 cluster.slurm.model.removePlugin();
             }
             UserJob job = startBesideQueue(cluster);
-            RebootUnderTest unusedReboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
+            RebootWatch unusedReboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, true, ""));
 
             assertTrue(cluster.time.runUntil(
                     60_000, () -> Ticket.of(inSlurm(cluster, job)).isPresent()));
@@ -211,7 +211,7 @@ class MultiNodeScenariosTest {
     void jobPausesOnceIfItsNodesMayRebootTogether(int nodes, int atOnce, int pauses, String lastNodes) {
         try (VirtualCluster cluster = new VirtualCluster(1, nodes, true)) {
             UserJob job = start(cluster);
-            RebootUnderTest reboot = cluster.reboot(new RebootOrder(List.of("n1", "n2"), atOnce, true, ""));
+            RebootWatch reboot = cluster.reboot(new RebootOrder(List.of("n1", "n2"), atOnce, true, ""));
 
             assertTrue(cluster.time.runUntil(120_000, () -> reboot.plan().hasEnded()));
             new Recovery(cluster, () -> true).await();

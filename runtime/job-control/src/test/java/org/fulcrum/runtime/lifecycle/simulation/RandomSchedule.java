@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -7,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.reboot.RebootUnderTest;
+import org.fulcrum.runtime.member.config.NodeConfig;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
@@ -15,7 +16,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
 final class RandomSchedule {
     private final VirtualCluster cluster;
     private final VirtualTime time;
-    private Optional<RebootUnderTest> reboot = Optional.empty();
+    private Optional<RebootWatch> reboot = Optional.empty();
     private boolean hasDrained;
     private int faultsLeft;
 
@@ -44,12 +45,15 @@ final class RandomSchedule {
             submit();
         }
         faultsLeft = cluster.between(0, 4);
+        if (oneIn(3)) {
+            cluster.fenceRules = new NodeConfig.FenceRules("power off", oneIn(2), Duration.ofSeconds(20));
+        }
         cluster.atFaultPoint = (machine, point) -> {
             if (oneIn(point == VirtualProxy.Point.SIGTERM ? 2 : 10)) {
                 fault(oneIn(3) ? anyOf(cluster.machines) : machine);
             }
         };
-        time.run(1_000);
+        time.run(oneIn(3) ? 25_000 : 1_000); // after the longer time, protected jobs have checkpoints
         for (int count = cluster.between(2, 9); count > 0; count--) {
             if (oneIn(6)) {
                 fault(anyOf(cluster.machines));
@@ -65,8 +69,7 @@ final class RandomSchedule {
         }
         new Recovery(
                         cluster,
-                        () -> reboot.filter(running -> !running.plan().hasEnded())
-                                .isEmpty())
+                        () -> reboot.filter(running -> !running.hasEnded()).isEmpty())
                 .await();
     }
 
@@ -81,9 +84,12 @@ final class RandomSchedule {
     /** One node can stay empty, so that a rolling reboot can end. */
     private void submit() {
         int used = cluster.jobs.values().stream().mapToInt(job -> job.parts).sum();
-        int parts = used == cluster.jobs.size() && oneIn(4) ? 2 : 1;
+        int parts = used == cluster.jobs.size() && oneIn(3) ? cluster.between(2, cluster.machines.size()) : 1;
         UserJob job = cluster.submit(parts, oneIn(2), cluster.between(0, 3));
         job.hasObstacle = oneIn(8);
+        if (oneIn(4)) {
+            time.after(cluster.between(2_000, 60_000), () -> cluster.finish(job));
+        }
         job.usesSrun = parts == 1 && !job.wantsProtection && oneIn(4);
     }
 
@@ -91,7 +97,8 @@ final class RandomSchedule {
         if (faultsLeft-- <= 0) {
             return;
         }
-        long millis = cluster.between(500, oneIn(4) ? 70_000 : 10_000);
+        boolean isLong = oneIn(4) || !cluster.fenceRules.command().isEmpty();
+        long millis = cluster.between(500, isLong ? 70_000 : 10_000);
         switch (cluster.between(0, cluster.hasSlurm ? 8 : 5)) {
             case 0, 1 -> machine.killDaemon(millis);
             case 2 -> machine.powerOff(millis);
@@ -190,14 +197,14 @@ final class RandomSchedule {
             return;
         }
         time.note("ROLLING REBOOT");
-        // No job ever finishes, so a part would wait for ever if the only other node is full.
-        boolean mayLackRoom = cluster.machines.size() == 3
-                && cluster.jobs.values().stream().mapToInt(job -> job.parts).sum() > 3;
+        // A job may never finish, so a part would wait for ever if the only other node is full.
+        boolean mayLackRoom = cluster.jobs.values().stream().anyMatch(job -> job.parts == cluster.machines.size() - 1)
+                && cluster.jobs.values().stream().mapToInt(job -> job.parts).sum() > cluster.machines.size();
         boolean hibernates = oneIn(2) || mayLackRoom;
-        RebootUnderTest leader = cluster.reboot(
-                new RebootOrder(List.of("n1", "n2", "n3"), hibernates && oneIn(2) ? 2 : 1, hibernates, ""));
-        reboot = Optional.of(leader);
-        time.after(cluster.between(0, 60_000), () -> leader.changeLeader(time.millis()));
+        reboot = Optional.of(new RebootWatch(
+                cluster,
+                anyOf(cluster.machines),
+                new RebootOrder(List.of("n1", "n2", "n3"), hibernates && oneIn(2) ? 2 : 1, hibernates, "")));
         // A drain gives a job up after two failed handovers, until a person orders the drain again.
         new VirtualProcess(time, "administrator")
                 .every(300_000, () -> cluster.machines.forEach(machine -> machine.setDrain(machine.drain)));

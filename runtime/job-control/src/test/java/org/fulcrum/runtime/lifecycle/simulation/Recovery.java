@@ -79,6 +79,13 @@ record Recovery(VirtualCluster cluster, BooleanSupplier hasRebootEnded) {
             return Optional.of("a cancelled job stays")
                     .filter(_ -> isStored || job.copies.stream().anyMatch(copy -> copy.isAlive));
         }
+        if (job.isFinished) {
+            return Optional.of("a finished job stays")
+                    .filter(_ -> isStored
+                            || job.copies.stream().anyMatch(copy -> copy.isAlive)
+                            || cluster.hasSlurm
+                                    && !cluster.slurm.model.report(job.slurmId).isOver());
+        }
         List<JobCopy> running = job.running();
         if (running.size() < job.parts) {
             return Optional.of(isStored ? "a job stays stored" : "a job is lost");

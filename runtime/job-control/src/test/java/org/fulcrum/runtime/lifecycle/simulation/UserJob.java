@@ -44,6 +44,9 @@ final class UserJob {
     boolean hasStartedAgain;
     boolean isCancelled;
 
+    /** Whether the program has done all its work, and has exited. */
+    boolean isFinished;
+
     UserJob(int number, int parts, boolean wantsProtection) {
         id = "j-" + Long.toString(1_000_000_000_000L + number).substring(1);
         this.parts = parts;

@@ -1,50 +1,81 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.request.Answers;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.barrier.CheckpointLeader;
+import org.fulcrum.runtime.job.barrier.PartLinks;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
+import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
 
 /** The checkpoints of one node. */
 record VirtualCheckpoints(VirtualDaemon daemon) implements JobCheckpoints {
+    private static final String LACKS_FILES = "a checkpoint names files that a part has removed";
+
     private Optional<VirtualGuard> guardOf(Job job) {
         return daemon.machine.copyOf(job).flatMap(copy -> copy.guard).filter(VirtualGuard::isAlive);
     }
 
+    /** The moments of a checkpoint or a restart at which a schedule can add a fault. */
+    enum Point {
+        PARTS_FROZEN,
+        WRITING_LABEL,
+        ROUTES_KNOWN
+    }
+
     @Override
     public MoveResult take(Job job) {
-        JobCopy first = daemon.machine.copyOf(job).orElseThrow();
-        try (VirtualBarrier barrier = new VirtualBarrier(daemon)) {
-            for (JobCopy part : furtherParts(first)) {
-                part.barrier = Optional.of(barrier);
-                barrier.invite(part.machine.name, home -> home.lifecycle.joinCheckpoint(runningPart(home, part)));
-            }
-            daemon.process.sleep(daemon.cluster.transferMillis());
-            daemon.reachStore();
-            List<JobCopy> further = barrier.await();
-            List<VirtualGuard> guards = new ArrayList<>(List.of(guardOfFreezable(first)));
-            for (JobCopy part : further) {
-                guards.add(guardOfFreezable(part));
-            }
-            guards.getFirst().image.orElseThrow().writeCheckpoint(first, further);
-            guards.getFirst().protect(guards);
-            daemon.machine.note(job.id() + " has a checkpoint");
-            return moved();
+        if (!job.hasPeers()) {
+            return join(job, CheckpointPeers.NONE);
+        }
+        try (CheckpointLeader peers =
+                new CheckpointLeader(new VirtualBarrierPorts(daemon), job, new CheckpointHome("", "", job.epoch()))) {
+            return join(job, peers);
         } catch (IOException e) {
             return refused(e);
         }
+    }
+
+    /** A node that gets no answer from the file server does not know whether its label counts. */
+    private void writeLabel(JobCopy first, StoredJob label) throws IOException {
+        List<JobCopy> all = Stream.concat(
+                        Stream.of(first),
+                        label.parts().stream()
+                                .map(part -> daemon.cluster
+                                        .machine(part.node())
+                                        .copyOf(part.job())
+                                        .orElseThrow()))
+                .toList();
+        if (label.job().hasPeers()) {
+            daemon.reached(Point.WRITING_LABEL);
+        }
+        if (!all.stream().allMatch(copy -> canFreeze(copy) && daemon.site.reaches(copy.machine))) {
+            throw new CheckpointPeers.NotCommitted("the undo log is not whole");
+        }
+        boolean isConfirmed = daemon.machine.reachesStore();
+        List<VirtualGuard> guards =
+                all.stream().map(copy -> copy.guard.orElseThrow()).toList();
+        VirtualStore.Image image = guards.getFirst().image.orElseThrow();
+        if (isConfirmed || daemon.cluster.between(0, 2) == 0) {
+            image.writeCheckpoint(label, all.stream().anyMatch(copy -> copy.isSignalled));
+            daemon.cluster.time.require(daemon.cluster.store.isWhole(label), LACKS_FILES);
+        }
+        if (!isConfirmed) {
+            throw new IOException("the checkpoint directory does not answer");
+        }
+        guards.getFirst().protect(guards);
+        daemon.machine.note(first.job.id() + " has a checkpoint");
     }
 
     private MoveResult moved() {
@@ -55,54 +86,52 @@ record VirtualCheckpoints(VirtualDaemon daemon) implements JobCheckpoints {
         return new MoveResult.Refused(List.of(JobRefused.reasonOf(cause, Obstacle.STORAGE)));
     }
 
-    /** Returns the latest copy of each further part, as the routes of the job network know them. */
-    private static List<JobCopy> furtherParts(JobCopy first) throws IOException {
-        List<JobCopy> parts = first.owner.running().stream()
-                .filter(copy -> copy.job.position() > 0)
-                .toList();
-        if (parts.size() < first.owner.parts - 1) {
-            throw new JobRefused(Obstacle.BUSY, "a part does not run");
-        }
-        return parts;
+    private static boolean canFreeze(JobCopy copy) {
+        return copy.guard.filter(VirtualGuard::isAlive).isPresent()
+                && copy.runs()
+                && !copy.isSuspended
+                && !copy.owner.hasObstacle;
     }
 
-    private static Job runningPart(VirtualDaemon home, JobCopy part) throws OperatorException {
-        return home.registry
-                .jobOf(part.job.firstPid())
-                .orElseThrow(() -> new OperatorException(Obstacle.BUSY.code(), "the part has left"));
-    }
-
-    private VirtualGuard guardOfFreezable(JobCopy copy) throws IOException {
-        return copy.guard
-                .filter(VirtualGuard::isAlive)
-                .filter(_ -> copy.runs() && !copy.isSuspended && !copy.owner.hasObstacle)
-                .filter(_ -> copy.machine.reachesStore() && daemon.site.reaches(copy.machine))
-                .orElseThrow(() -> new IOException("the job cannot be frozen"));
-    }
-
+    /** Makes the same calls of its peers as the engine, for the first part and for a further one. */
     @Override
     public MoveResult join(Job part, CheckpointPeers peers) {
         JobCopy copy = daemon.machine.copyOf(part).orElseThrow();
-        copy.barrier.orElseThrow().arrive(daemon, copy);
-        return moved();
+        try {
+            daemon.process.sleep(daemon.cluster.transferMillis());
+            daemon.reachStore();
+            List<Reason> unusedBlockers = peers.meet(List.of(), false);
+            List<Reason> blockers = peers.meet(
+                    canFreeze(copy) ? List.of() : List.of(Obstacle.STORAGE.blocker("the job cannot be frozen")), true);
+            if (!blockers.isEmpty()) {
+                throw new JobRefused(blockers.getFirst());
+            }
+            if (part.hasPeers()) {
+                daemon.reached(Point.PARTS_FROZEN);
+            }
+            commit(copy, peers);
+            return moved();
+        } catch (IOException e) {
+            return refused(e);
+        }
+    }
+
+    private void commit(JobCopy copy, CheckpointPeers peers) throws IOException {
+        StoredJob own = VirtualStore.checkpointOf(copy);
+        try {
+            peers.commit(own, label -> writeLabel(copy, label));
+        } catch (CheckpointPeers.NotCommitted e) {
+            VirtualStore store = daemon.cluster.store;
+            store.removeFiles(own);
+            daemon.cluster.time.require(
+                    store.of("").stream().flatMap(image -> image.label.stream()).allMatch(store::isWhole), LACKS_FILES);
+            throw e;
+        }
     }
 
     @Override
     public MoveResult guardFurtherParts(Job first, boolean isLate) {
-        try {
-            for (JobCopy part : furtherParts(daemon.machine.copyOf(first).orElseThrow())) {
-                MoveResult result = Answers.await(daemon.site.send(
-                        part.machine.name,
-                        home -> home.lifecycle.guardPart(
-                                runningPart(home, part), first.protection().getFirst(), isLate)));
-                if (!result.succeeded()) {
-                    return result;
-                }
-            }
-            return moved();
-        } catch (IOException | OperatorException e) {
-            return new MoveResult.Refused(List.of(JobRefused.reasonOf(e, Obstacle.BUSY)));
-        }
+        return PartLinks.guardFurtherParts(new VirtualBarrierPorts(daemon), first, isLate);
     }
 
     @Override
@@ -171,13 +200,30 @@ record VirtualCheckpoints(VirtualDaemon daemon) implements JobCheckpoints {
                 .store
                 .get(entry.name())
                 .filter(found -> entry.lease().equals(Optional.of(found.lease)));
-        image.ifPresent(found -> found.lease = ImageLease.STORED);
+        image.ifPresent(found -> {
+            found.lease = ImageLease.STORED;
+            found.notes.add("expired." + entry.label().orElseThrow().job().epoch() + ".1");
+        });
         return image.isPresent();
     }
 
     @Override
-    public void noteNodeOff(StoreEntry entry, int position) {
-        throw new UnsupportedOperationException("the simulation has no fencing");
+    public void noteNodeOff(StoreEntry entry, int position) throws IOException {
+        StoredJob label = entry.label().orElseThrow();
+        StoredJob part = position == 0 ? label : label.parts().get(position - 1);
+        daemon.cluster.time.require(
+                daemon.cluster
+                        .machine(part.node())
+                        .copyOf(part.job())
+                        .filter(copy -> copy.isAlive)
+                        .isEmpty(),
+                "a copy that counts as switched off lives");
+        daemon.reachStore();
+        daemon.cluster
+                .store
+                .get(entry.name())
+                .ifPresent(image ->
+                        image.notes.add("off." + label.job().epoch() + (position == 0 ? "" : ".p" + position)));
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -18,7 +17,6 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
-import org.fulcrum.runtime.api.reboot.RebootStage;
 import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.runtime.api.request.JobOptions;
 import org.fulcrum.runtime.api.request.JobOrder;
@@ -27,8 +25,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
-import org.fulcrum.runtime.reboot.RebootPlan;
-import org.fulcrum.runtime.reboot.RebootUnderTest;
+import org.fulcrum.runtime.member.config.NodeConfig;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 
@@ -44,6 +41,7 @@ final class VirtualCluster implements AutoCloseable {
     final boolean hasSlurm;
     final List<CompletableFuture<?>> orders = new ArrayList<>();
     BiConsumer<VirtualMachine, Enum<?>> atFaultPoint = (_, _) -> {};
+    NodeConfig.FenceRules fenceRules = NodeConfig.FenceRules.DEFAULT;
     long minTransferMillis = 50;
 
     /** Min time for which a job handles SIGTERM. */
@@ -141,6 +139,25 @@ final class VirtualCluster implements AutoCloseable {
         return List.copyOf(owner.copies);
     }
 
+    /** Lets a program reach its end, as soon as all its parts run and its guard can withdraw the lease. */
+    void finish(UserJob job) {
+        List<JobCopy> parts = job.running();
+        if (parts.size() < job.parts
+                || parts.stream()
+                        .anyMatch(copy -> copy.isSuspended
+                                || copy.isSignalled
+                                || copy.guard
+                                        .filter(guard -> !guard.canWithdraw())
+                                        .isPresent())) {
+            time.after(500, () -> finish(job));
+            return;
+        }
+        time.note(job.id + " FINISHES");
+        job.isFinished = true;
+        parts.forEach(JobCopy::exit);
+        parts.forEach(copy -> copy.guard.ifPresent(VirtualGuard::confirmEnd));
+    }
+
     /** Gives the order of a person to a node, if its daemon runs. */
     void order(VirtualMachine machine, String text, VirtualDaemon.Call<?> call) {
         machine.note("ORDER " + text);
@@ -184,30 +201,11 @@ final class VirtualCluster implements AutoCloseable {
         });
     }
 
-    /** Starts a rolling reboot. After its end, a person opens the nodes that have failed. */
-    RebootUnderTest reboot(RebootOrder order) {
-        RebootUnderTest leader = new RebootUnderTest(order, this::machine, time.millis());
-        new VirtualProcess(time, "leader").every(500, () -> {
-            if (leader.plan().hasEnded()) {
-                return;
-            }
-            leader.step(time.millis());
-            List<RebootPlan.Node> closed = leader.plan().nodes().stream()
-                    .filter(node -> machine(node.name()).drain.isPresent())
-                    .toList();
-            time.require(
-                    closed.stream()
-                                    .filter(node ->
-                                            node.stage() != RebootStage.OPENING && node.stage() != RebootStage.FAILED)
-                                    .count()
-                            <= order.atOnce(),
-                    "a rolling reboot closes more nodes than ordered");
-            for (RebootPlan.Node node : leader.plan().hasEnded() ? closed : List.<RebootPlan.Node>of()) {
-                time.require(node.stage() == RebootStage.FAILED, "a rolling reboot leaves a healthy node closed");
-                machine(node.name()).setDrain(Optional.empty());
-            }
-        });
-        return leader;
+    /** Starts a rolling reboot, which the last node leads. */
+    RebootWatch reboot(RebootOrder order) {
+        RebootWatch watch = new RebootWatch(this, machines.getLast(), order);
+        time.run(100);
+        return watch;
     }
 
     private boolean needsLeader(UserJob job) {

@@ -9,10 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.jobmanager.LifecycleUnderTest;
+import org.fulcrum.runtime.jobmanager.fence.Fencing;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.member.config.SlurmRules;
+import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.requeue.SlurmPorts;
 
@@ -33,6 +35,7 @@ final class VirtualDaemon {
     final VirtualSite site;
     final VirtualCgroups cgroups;
     final LifecycleUnderTest lifecycle;
+    final RebootUnderTest reboots;
     private final List<CompletableFuture<?>> answers = new ArrayList<>();
 
     VirtualDaemon(VirtualMachine machine) {
@@ -45,18 +48,20 @@ final class VirtualDaemon {
         cgroups = new VirtualCgroups(machine, new HashSet<>());
         moves = new VirtualMoves(this);
         engine = new VirtualEngine(this);
+        JobPorts ports = new JobPorts(
+                machine.name,
+                process,
+                process,
+                controller,
+                new Observations(process),
+                engine,
+                registry,
+                site,
+                Optional.of(this::list),
+                () -> machine.drain);
+        VirtualFence fence = new VirtualFence(this);
         lifecycle = new LifecycleUnderTest(
-                new JobPorts(
-                        machine.name,
-                        process,
-                        process,
-                        controller,
-                        new Observations(process),
-                        engine,
-                        registry,
-                        site,
-                        Optional.of(this::list),
-                        () -> machine.drain),
+                ports,
                 new SlurmPorts(
                         new SlurmController(cluster.slurm.linkOf(machine, process)),
                         cgroups,
@@ -65,7 +70,9 @@ final class VirtualDaemon {
                         () -> SlurmRules.DEFAULT,
                         List::of),
                 machine.unguarded,
-                machine.partTransfers);
+                machine.partTransfers,
+                new Fencing(() -> cluster.fenceRules, fence::contacts, ports, fence));
+        reboots = new RebootUnderTest(new VirtualRebootSite(this), machine.rebootPlans, machine);
     }
 
     void start() {
@@ -73,6 +80,7 @@ final class VirtualDaemon {
         moves.takeOver();
         registry.noticeExits();
         lifecycle.start();
+        reboots.start();
         if (cluster.hasSlurm) {
             process.every(1_000, cgroups::passOnDrain);
         }

@@ -93,6 +93,17 @@ final class VirtualGuard {
         }
     }
 
+    boolean canWithdraw() {
+        return isAlive() && areAllPresent();
+    }
+
+    /** Withdraws the lease after the regular end of the job, so that the keeper can store its status. */
+    void confirmEnd() {
+        endProtection("");
+        hasConfirmedEnd = true;
+        kill();
+    }
+
     private void endProtection(String why) {
         members = List.of(this);
         isUsable = false;

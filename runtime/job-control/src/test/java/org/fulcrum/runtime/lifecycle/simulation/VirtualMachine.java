@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import org.fulcrum.runtime.api.job.NodeNeed;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.UnguardedJobs;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
+import org.fulcrum.runtime.reboot.RebootPlan;
 import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.slurm.SlurmController;
@@ -39,6 +41,7 @@ final class VirtualMachine implements RebootUnderTest.Host {
     final MemoryRecords<PartTransfer> partTransfers = new MemoryRecords<>();
     final MemoryRecords<RequeueRecord> requeues = new MemoryRecords<>();
     final MemoryRecords<UnguardedJobs.Request> unguarded = new MemoryRecords<>();
+    final MemoryRecords<RebootPlan> rebootPlans = new MemoryRecords<>();
     Optional<JobDrainOrder> drain = Optional.empty();
     boolean isOn = true;
     long bootMillis = 4_000;
@@ -51,6 +54,9 @@ final class VirtualMachine implements RebootUnderTest.Host {
 
     /** The last time at which other nodes have stopped to get news from this one. */
     long silentSince;
+
+    /** The jobs of the node at that time. */
+    List<Job> lastReportedJobs = List.of();
 
     private Optional<VirtualDaemon> daemon = Optional.empty();
     private int boot;
@@ -93,6 +99,10 @@ final class VirtualMachine implements RebootUnderTest.Host {
                 .findFirst();
     }
 
+    JobCopy copyOfMove(String moveId) {
+        return Objects.requireNonNull(moves.get(moveId)).copy;
+    }
+
     void startDaemon() {
         if (isOn && daemon.isEmpty()) {
             note("DAEMON STARTS");
@@ -118,6 +128,7 @@ final class VirtualMachine implements RebootUnderTest.Host {
     private void fallSilent() {
         if (answers()) {
             silentSince = cluster.time.millis();
+            lastReportedJobs = daemon.orElseThrow().registry.running();
         }
     }
 
@@ -152,42 +163,40 @@ final class VirtualMachine implements RebootUnderTest.Host {
     }
 
     @Override
-    public Optional<RebootUnderTest.Report> report() {
-        return daemon.filter(_ -> isLinked()).map(running -> {
-            List<NodeNeed> needs = new ArrayList<>(running.lifecycle.needs());
-            if (needs.isEmpty() && cluster.hasSlurm && !cluster.slurm.model.isEmptied(name)) {
-                needs.add(new NodeNeed(NodeNeed.Kind.JOB, "", "Slurm still uses this node"));
-            }
-            return new RebootUnderTest.Report(
-                    boot,
-                    drain,
-                    needs,
-                    copies.stream()
-                            .filter(copy -> copy.isAlive && copy.owner.hasObstacle)
-                            .map(copy -> new NodeNeed(NodeNeed.Kind.JOB, copy.job.id(), "cannot move"))
-                            .toList(),
-                    cluster.hasSlurm,
-                    copies.stream()
-                            .filter(copy -> copy.isAlive)
-                            .flatMap(copy -> copy.owner.running().stream())
-                            .map(part -> part.machine.name)
-                            .filter(other -> !other.equals(name))
-                            .toList(),
-                    cluster.store.of("").stream()
-                            .filter(VirtualStore.Image::isStored)
-                            .flatMap(image -> image.label.stream())
-                            .filter(label ->
-                                    label.resumesAutomatically() && label.node().equals(name))
-                            .map(label ->
-                                    new NodeNeed(NodeNeed.Kind.JOB, label.job().id(), "is stored"))
-                            .toList());
-        });
+    public RebootUnderTest.Report report() {
+        List<NodeNeed> needs = new ArrayList<>(daemon.orElseThrow().lifecycle.needs());
+        if (needs.isEmpty() && cluster.hasSlurm && !cluster.slurm.model.isEmptied(name)) {
+            needs.add(new NodeNeed(NodeNeed.Kind.JOB, "", "Slurm still uses this node"));
+        }
+        return new RebootUnderTest.Report(
+                boot,
+                drain,
+                needs,
+                copies.stream()
+                        .filter(copy -> copy.isAlive && copy.owner.hasObstacle)
+                        .map(copy -> new NodeNeed(NodeNeed.Kind.JOB, copy.job.id(), "cannot move"))
+                        .toList(),
+                cluster.hasSlurm,
+                copies.stream()
+                        .filter(copy -> copy.isAlive)
+                        .flatMap(copy -> copy.owner.running().stream())
+                        .map(part -> part.machine.name)
+                        .filter(other -> !other.equals(name))
+                        .toList(),
+                cluster.store.of("").stream()
+                        .filter(VirtualStore.Image::isStored)
+                        .flatMap(image -> image.label.stream())
+                        .filter(label ->
+                                label.resumesAutomatically() && label.node().equals(name))
+                        .map(label ->
+                                new NodeNeed(NodeNeed.Kind.JOB, label.job().id(), "is stored"))
+                        .toList());
     }
 
     @Override
-    public void releaseRooms() {
+    public void releaseRooms(String node) {
         try {
-            new KeptRooms(new SlurmController(new ModelCommands(cluster.slurm.model))).release(Set.of(name));
+            new KeptRooms(new SlurmController(new ModelCommands(cluster.slurm.model))).release(Set.of(node));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -207,6 +216,12 @@ final class VirtualMachine implements RebootUnderTest.Host {
     public void reboot() {
         cluster.time.require(
                 copies.stream().noneMatch(copy -> copy.isAlive), "a node that is safe to switch off has a job");
-        powerOff(bootMillis);
+        int rebooted = boot;
+        // The answer to the leader leaves first.
+        cluster.time.after(100, () -> {
+            if (boot == rebooted) {
+                powerOff(bootMillis);
+            }
+        });
     }
 }

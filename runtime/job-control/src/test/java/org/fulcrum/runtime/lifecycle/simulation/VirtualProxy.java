@@ -73,9 +73,9 @@ final class VirtualProxy implements SlurmAllocation {
                 isDoomed && copy.guard.filter(guard -> guard.isUsable).isEmpty();
     }
 
-    private void fail() {
+    private void exit() {
         kill();
-        cluster.slurm.model.scriptEnded(slurmId(), started.restarts(), false);
+        cluster.slurm.model.scriptEnded(slurmId(), started.restarts(), owner.isFinished);
     }
 
     void start(List<VirtualProxy> tasks) {
@@ -96,7 +96,7 @@ final class VirtualProxy implements SlurmAllocation {
                 cluster.time.require(owner.isExcused || owner.mayStartAgain, "the script of a job starts again");
                 owner.isExcused = true;
                 owner.hasStartedAgain = true;
-                fail();
+                exit();
             }
         });
     }
@@ -138,11 +138,12 @@ final class VirtualProxy implements SlurmAllocation {
             process.sleep(POLL_MILLIS);
         }
         if (owner.wantsProtection
+                && !owner.isFinished
                 && !copies.getFirst().isSignalled
                 && awaitDecision(daemon -> daemon.lifecycle.slurm().answerKill(pid, UserJob.UID))) {
             awaitJob();
         } else {
-            fail();
+            exit();
         }
     }
 
@@ -164,7 +165,7 @@ final class VirtualProxy implements SlurmAllocation {
                         .ifPresent(this::follow);
                 try {
                     if (ask(daemon -> hasEnded(daemon, id))) {
-                        fail();
+                        exit();
                     }
                 } catch (OperatorException silent) {
                     process.sleep(POLL_MILLIS);
@@ -199,7 +200,9 @@ final class VirtualProxy implements SlurmAllocation {
         isDoomed = cause.equals("PREEMPTED") || cause.equals("NODE_FAIL");
         owner.mayStartAgain |= isDoomed
                 && !cluster.store.has(owner.id)
-                && (script.isPresent() || members().findAny().isPresent());
+                && (script.isPresent()
+                        || owner.isFinished
+                        || members().findAny().isPresent());
         process.after(KILL_WAIT_MILLIS, this::kill);
         process.schedule(Duration.ofMillis(cluster.between(5, 200)), () -> {
             Optional<JobCopy> copy = script.filter(found -> found.allocation.isPresent());
@@ -321,7 +324,8 @@ final class VirtualProxy implements SlurmAllocation {
 
     @Override
     public void end() {
-        fail();
+        kill();
+        cluster.slurm.model.scriptEnded(slurmId(), started.restarts(), false);
     }
 
     @Override

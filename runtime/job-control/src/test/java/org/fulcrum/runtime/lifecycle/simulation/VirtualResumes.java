@@ -13,7 +13,14 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.barrier.BarrierLink;
+import org.fulcrum.runtime.job.barrier.RestartFollower;
+import org.fulcrum.runtime.job.barrier.RestartLeader;
+import org.fulcrum.runtime.job.image.NumberedCodec;
+import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.move.JobStorage;
+import org.fulcrum.runtime.job.store.CheckpointHome;
+import org.fulcrum.runtime.job.store.RestartPeers;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
 import org.fulcrum.runtime.log.Failures;
@@ -26,7 +33,7 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
         Optional<Reason> refusal = daemon.cluster.ownerOf(job).hasChangedFile
                 ? Optional.of(Obstacle.CHANGED_FILE.blocker("a file has changed"))
                 : daemon.moves.refusal(job);
-        return (refusal.isPresent() ? refusal : takeOut(entry, Optional.of(options)))
+        return (refusal.isPresent() ? refusal : restart(entry, options))
                 .<MoveResult>map(reason -> new MoveResult.Refused(List.of(reason)))
                 .orElse(new MoveResult.Moved(
                         new MoveCost(Job.STORAGE, daemon.machine.name, VirtualMachine.JOB_BYTES, 1, 1)));
@@ -34,14 +41,27 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
 
     @Override
     public void end(StoreEntry entry, int signal) throws OperatorException {
-        Optional<Reason> failure = takeOut(entry, Optional.empty());
+        Optional<Reason> failure = takeOut(entry, true, RestartPeers.NONE);
         if (failure.isPresent()) {
             throw new OperatorException(failure.get().code(), failure.get().text());
         }
     }
 
-    /** Without options, this ends the job. */
-    private Optional<Reason> takeOut(StoreEntry entry, Optional<ResumeOptions> options) throws OperatorException {
+    private Optional<Reason> restart(StoreEntry entry, ResumeOptions options) throws OperatorException {
+        StoredJob label = entry.label().orElseThrow();
+        if (label.parts().isEmpty()) {
+            return takeOut(entry, false, RestartPeers.NONE);
+        }
+        try (RestartLeader peers = new RestartLeader(new VirtualBarrierPorts(daemon), label, options)) {
+            Optional<Reason> failure = takeOut(entry, false, peers);
+            if (failure.isEmpty()) {
+                peers.release();
+            }
+            return failure;
+        }
+    }
+
+    private Optional<Reason> takeOut(StoreEntry entry, boolean endsJob, RestartPeers peers) throws OperatorException {
         StoredJob label = entry.label().orElseThrow();
         VirtualMoves.Side side;
         try {
@@ -50,65 +70,55 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
         } catch (IOException e) {
             return Optional.of(Obstacle.TARGET.blocker(Failures.describe(e)));
         }
-        side.endsJob = options.isEmpty();
+        side.endsJob = endsJob;
         Reason failure = Obstacle.BUSY.blocker("another node has taken the job");
-        try (VirtualBarrier barrier = new VirtualBarrier(daemon)) {
-            try {
-                VirtualStore.Image image = takeLease(side);
-                if (options.isPresent()) {
-                    prepare(side, image, label);
-                    inviteParts(barrier, side, label, options.get());
-                    daemon.moves.build(side);
-                    side.copy.restartedParts = barrier.await();
-                }
-                daemon.moves.succeed(side);
-            } catch (IOException e) {
-                failure = JobRefused.reasonOf(e, Obstacle.TARGET);
-            }
-            daemon.moves.leave(side);
-            return daemon.moves.outcome(side) ? Optional.empty() : Optional.of(failure);
-        }
-    }
-
-    /** Asks only the best node of each part. After a refusal, the whole restart is repeated. */
-    private static void inviteParts(
-            VirtualBarrier barrier, VirtualMoves.Side first, StoredJob label, ResumeOptions options)
-            throws IOException {
-        if (options.partNodes().size() != label.parts().size()
-                || options.partNodes().stream().anyMatch(List::isEmpty)) {
-            throw new JobRefused(Obstacle.REFUSED, "the job needs nodes for all of its parts");
-        }
-        for (StoredJob part : label.parts()) {
-            barrier.invite(
-                    options.partNodes().get(part.job().position() - 1).getFirst(),
-                    home -> new VirtualResumes(home).restartPart(barrier, first, part.job()));
-        }
-    }
-
-    /** A further part commits only if the first part has given it a deadline. Returns whether it runs. */
-    private boolean restartPart(VirtualBarrier barrier, VirtualMoves.Side first, Job part) throws OperatorException {
         try {
-            Optional<Reason> refusal = daemon.moves.refusal(part);
-            if (refusal.isPresent()) {
-                throw new JobRefused(refusal.get());
+            VirtualStore.Image image = takeLease(side);
+            if (!endsJob) {
+                prepare(side, image, label);
+                peers.begin(new CheckpointHome(side.moveId, side.image, side.copy.job.epoch()));
+                daemon.moves.build(side);
+                peers.meet(side.moveId, () -> {});
             }
-            VirtualMoves.Side side =
-                    daemon.moves.admit(part, part.id() + "-" + daemon.cluster.nextNumber(), Job.STORAGE, first.image);
-            side.copy.restarts = first.copy.restarts;
+            daemon.moves.succeed(side);
+        } catch (IOException e) {
+            failure = JobRefused.reasonOf(e, Obstacle.TARGET);
+        }
+        daemon.moves.leave(side);
+        return daemon.moves.outcome(side) ? Optional.empty() : Optional.of(failure);
+    }
+
+    /** Builds a further part for the node that restarts its job. */
+    void restartPart(BarrierLink link, JobMessage.RestartPart request) throws IOException {
+        Job part = NumberedCodec.decode(StoredJob.class, request.label()).job();
+        RestartFollower peers =
+                new RestartFollower(new VirtualBarrierPorts(daemon), link, part.atNextHome(), request.home());
+        Optional<Reason> refusal = daemon.moves.refusal(part);
+        if (refusal.isEmpty()) {
+            VirtualMoves.Side side = daemon.moves.admit(
+                    part,
+                    part.id() + "-" + daemon.cluster.nextNumber(),
+                    Job.STORAGE,
+                    request.home().image());
+            side.copy.restarts = daemon.cluster.machines.stream()
+                    .flatMap(machine ->
+                            Stream.ofNullable(machine.moves.get(request.home().moveId())))
+                    .findFirst()
+                    .orElseThrow()
+                    .copy
+                    .restarts;
             try {
                 daemon.moves.build(side);
-                barrier.arrive(daemon, side.copy);
-                if (side.copy.guard.orElseThrow().isUsable) {
-                    daemon.moves.succeed(side);
-                    daemon.moves.commit(side);
-                }
-            } finally {
-                daemon.moves.leave(side);
+                peers.meet(side.moveId, () -> {});
+                daemon.moves.succeed(side);
+                daemon.moves.commit(side);
+            } catch (IOException e) {
+                refusal = Optional.of(JobRefused.reasonOf(e, Obstacle.TARGET));
             }
-            return side.state.runs();
-        } catch (IOException e) {
-            throw new OperatorException(Obstacle.TARGET.code(), Failures.describe(e));
+            daemon.moves.leave(side);
         }
+        peers.report(refusal.<MoveResult>map(reason -> new MoveResult.Refused(List.of(reason)))
+                .orElse(new MoveResult.Moved(new MoveCost(Job.STORAGE, daemon.machine.name, 1, 1, 1))));
     }
 
     private VirtualStore.Image takeLease(VirtualMoves.Side side) throws IOException {

@@ -28,7 +28,7 @@ record VirtualSite(VirtualMachine self, VirtualProcess process) implements SiteN
         return other == self || self.isLinked() && other.answers();
     }
 
-    private boolean isPresent(VirtualMachine other) {
+    boolean isPresent(VirtualMachine other) {
         return reaches(other) || process.millis() - (other.answers() ? self : other).silentSince < SILENT_MILLIS;
     }
 

@@ -1,10 +1,14 @@
 package org.fulcrum.runtime.lifecycle.simulation;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.store.StoreEntry;
@@ -21,6 +25,10 @@ final class VirtualStore {
     static final class Image {
         final String name;
         ImageLease lease;
+
+        /** The names of the empty files that record an expiry, or that a node is off. */
+        final Set<String> notes = new TreeSet<>();
+
         Optional<StoredJob> label = Optional.empty();
 
         /** Whether the image has the effects of a SIGTERM. */
@@ -46,13 +54,9 @@ final class VirtualStore {
             label = Optional.of(labelOf(copy, resumesAutomatically, List.of()));
         }
 
-        void writeCheckpoint(JobCopy first, List<JobCopy> further) {
-            List<StoredJob.Checkpoint> facts = List.of(new StoredJob.Checkpoint(1, 1, LEASE_MILLIS, 0));
-            isSignalled = first.isSignalled || further.stream().anyMatch(part -> part.isSignalled);
-            label = Optional.of(labelOf(first, true, facts)
-                    .withParts(further.stream()
-                            .map(part -> labelOf(part, true, facts))
-                            .toList()));
+        void writeCheckpoint(StoredJob checkpoint, boolean hasEffectsOfSigterm) {
+            isSignalled = hasEffectsOfSigterm;
+            label = Optional.of(checkpoint);
         }
 
         private static StoredJob labelOf(
@@ -82,11 +86,14 @@ final class VirtualStore {
                     name,
                     USER,
                     cancelledMillis,
-                    List.of(
-                            lease.fileName(),
-                            cancelledMillis == 0 ? "" : "cancelled",
-                            label.isPresent() ? "label" : "",
-                            isUnconfirmed ? "unconfirmed" : ""),
+                    Stream.concat(
+                                    notes.stream(),
+                                    Stream.of(
+                                            lease.fileName(),
+                                            cancelledMillis == 0 ? "" : "cancelled",
+                                            label.isPresent() ? "label" : "",
+                                            isUnconfirmed ? "unconfirmed" : ""))
+                            .toList(),
                     label,
                     "",
                     "",
@@ -101,7 +108,25 @@ final class VirtualStore {
     }
 
     private final NavigableMap<String, Image> images = new TreeMap<>();
+    private final Set<String> removedFiles = new HashSet<>();
     long silentUntil;
+
+    /** Returns the label of one part in a checkpoint that is written now. */
+    static StoredJob checkpointOf(JobCopy copy) {
+        return Image.labelOf(copy, true, List.of(new StoredJob.Checkpoint(1, 1, LEASE_MILLIS, 0)));
+    }
+
+    private static String filesOf(StoredJob part) {
+        return part.job().id() + " " + part.storedMillis();
+    }
+
+    void removeFiles(StoredJob part) {
+        removedFiles.add(filesOf(part));
+    }
+
+    boolean isWhole(StoredJob label) {
+        return label.parts().stream().map(VirtualStore::filesOf).noneMatch(removedFiles::contains);
+    }
 
     Image create(String name, ImageLease lease) {
         Image image = new Image(name, lease);

@@ -9,7 +9,6 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.image.NumberedCodec;
-import org.fulcrum.runtime.job.move.JobContext;
 import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
@@ -23,10 +22,10 @@ public final class CheckpointLeader implements CheckpointPeers, AutoCloseable {
     private boolean mayHaveCommitted;
 
     /** Asks all further parts to begin their checkpoints. */
-    public CheckpointLeader(JobContext context, Job first, CheckpointHome home) throws IOException {
+    public CheckpointLeader(BarrierPorts ports, Job first, CheckpointHome home) throws IOException {
         this.first = first;
         links = PartLinks.toRunningParts(
-                context, first, position -> new JobMessage.JoinCheckpoint(first.idOfPart(position), home));
+                ports, first, position -> new JobMessage.JoinCheckpoint(first.idOfPart(position), home));
         try {
             SortedMap<Integer, JobMessage.Done> unusedAnswers = links.receive(JobMessage.Done.class, true);
         } catch (JobRefused e) {

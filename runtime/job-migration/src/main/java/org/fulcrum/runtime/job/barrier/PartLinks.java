@@ -13,11 +13,8 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartRoute;
-import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.network.PartNetwork;
-import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.log.Failures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,20 +24,19 @@ public final class PartLinks implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartLinks.class);
 
+    private final BarrierPorts ports;
     private final Job first;
-    private final SortedMap<Integer, JobLink> byPosition = new TreeMap<>();
+    private final SortedMap<Integer, BarrierLink> byPosition = new TreeMap<>();
 
-    PartLinks(Job first) {
+    PartLinks(BarrierPorts ports, Job first) {
+        this.ports = ports;
         this.first = first;
     }
 
     /** Connects to the last known homes of the further parts, and sends each one its message. */
-    static PartLinks toRunningParts(JobContext context, Job first, IntFunction<JobMessage> message) throws IOException {
-        List<PartRoute> routes = context.networks().ofRunning(first.id()).stream()
-                .flatMap(network -> network.routes().stream())
-                .filter(route -> !route.isSkipped())
-                .toList();
-        PartLinks links = new PartLinks(first);
+    static PartLinks toRunningParts(BarrierPorts ports, Job first, IntFunction<JobMessage> message) throws IOException {
+        List<PartRoute> routes = ports.routesOf(first);
+        PartLinks links = new PartLinks(ports, first);
         for (int position : PartNetwork.peersOf(first).toArray()) {
             String node = routes.stream()
                     .filter(route -> route.part() == position)
@@ -48,7 +44,7 @@ public final class PartLinks implements AutoCloseable {
                     .findFirst()
                     .orElse(first.parts().get(position).name());
             try {
-                JobLink link = context.connect(node);
+                BarrierLink link = ports.connect(node);
                 links.add(position, link);
                 link.send(message.apply(position));
             } catch (IOException e) {
@@ -60,14 +56,14 @@ public final class PartLinks implements AutoCloseable {
     }
 
     /** Puts the further parts of a job below their keepers and guards, unless they are there already. */
-    public static MoveResult guardFurtherParts(JobContext context, Job first, boolean isLate) {
+    public static MoveResult guardFurtherParts(BarrierPorts ports, Job first, boolean isLate) {
         try (PartLinks links = toRunningParts(
-                context,
+                ports,
                 first,
                 position -> new JobMessage.GuardPart(
                         first.idOfPart(position), first.protection().getFirst(), isLate))) {
             SortedMap<Integer, JobMessage.Done> unusedAnswers = links.receive(JobMessage.Done.class, false);
-            return new MoveResult.Moved(new MoveCost(context.self(), Job.CHECKPOINT, 0, 0, 0));
+            return new MoveResult.Moved(new MoveCost(ports.self(), Job.CHECKPOINT, 0, 0, 0));
         } catch (IOException e) {
             return new MoveResult.Refused(List.of(JobRefused.reasonOf(e, Obstacle.BUSY)));
         }
@@ -92,11 +88,10 @@ public final class PartLinks implements AutoCloseable {
      * Receives a message, or throws the sender's refusal. The wait times out only during the pause of a job. Otherwise,
      * it ends with the job, whose restart may need this node.
      */
-    static <T extends JobMessage> T receive(JobLink link, Class<T> expected, boolean isPaused, Job own)
-            throws IOException {
-        JobMessage message = isPaused
-                ? link.receive(JobMessage.class)
-                : link.receiveWhile(() -> own.firstPid() == 0 || ProcFs.isAlive(own.firstPid(), own.firstStartTicks()));
+    static <T extends JobMessage> T receive(
+            BarrierPorts ports, BarrierLink link, Class<T> expected, boolean isPaused, Job own) throws IOException {
+        JobMessage message =
+                isPaused ? link.receive() : link.receiveWhile(() -> own.firstPid() == 0 || ports.isAlive(own));
         if (message instanceof JobMessage.PartRefused(Reason blocker)) {
             throw new JobRefused(blocker);
         }
@@ -106,16 +101,16 @@ public final class PartLinks implements AutoCloseable {
         return expected.cast(message);
     }
 
-    void add(int position, JobLink link) {
+    void add(int position, BarrierLink link) {
         byPosition.put(position, link);
     }
 
     /** Receives one message from each part. */
     <T extends JobMessage> SortedMap<Integer, T> receive(Class<T> expected, boolean isPaused) throws JobRefused {
         SortedMap<Integer, T> messages = new TreeMap<>();
-        for (Map.Entry<Integer, JobLink> part : byPosition.entrySet()) {
+        for (Map.Entry<Integer, BarrierLink> part : byPosition.entrySet()) {
             try {
-                messages.put(part.getKey(), receive(part.getValue(), expected, isPaused, first));
+                messages.put(part.getKey(), receive(ports, part.getValue(), expected, isPaused, first));
             } catch (IOException e) {
                 throw new JobRefused(about(first, part.getKey(), JobRefused.reasonOf(e, Obstacle.BUSY)));
             }
@@ -136,6 +131,6 @@ public final class PartLinks implements AutoCloseable {
 
     @Override
     public void close() {
-        byPosition.values().forEach(JobLink::close);
+        byPosition.values().forEach(BarrierLink::close);
     }
 }

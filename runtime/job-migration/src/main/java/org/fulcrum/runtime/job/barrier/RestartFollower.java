@@ -4,14 +4,13 @@ import java.io.IOException;
 import java.util.Optional;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.store.CheckpointHome;
 import org.fulcrum.runtime.job.store.RestartPeers;
 
 /** A further part's side of a restart. {@code part} has no processes yet. */
-public record RestartFollower(JobContext context, JobLink link, Job part, CheckpointHome home) implements RestartPeers {
+public record RestartFollower(BarrierPorts ports, BarrierLink link, Job part, CheckpointHome home)
+        implements RestartPeers {
 
     @Override
     public Optional<CheckpointHome> leader() {
@@ -20,14 +19,14 @@ public record RestartFollower(JobContext context, JobLink link, Job part, Checkp
 
     @Override
     public void meet(String moveId, Cancellation cancellation) throws IOException {
-        RestartedPart own = new RestartedPart(context, moveId);
+        RestartedCopy own = ports.restartedCopy(moveId);
         link.send(new JobMessage.PartBuilt(own.route()));
-        own.connect(
-                PartLinks.receive(link, JobMessage.Routes.class, false, part).routes());
+        own.connect(PartLinks.receive(ports, link, JobMessage.Routes.class, false, part)
+                .routes());
         own.follow(home);
         own.beginLog(home.epoch());
         link.send(new JobMessage.Done());
-        JobMessage.Done unusedCommit = PartLinks.receive(link, JobMessage.Done.class, false, part);
+        JobMessage.Done unusedCommit = PartLinks.receive(ports, link, JobMessage.Done.class, false, part);
         own.requireLease();
     }
 

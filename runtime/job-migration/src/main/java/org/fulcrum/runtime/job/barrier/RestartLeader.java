@@ -2,22 +2,19 @@ package org.fulcrum.runtime.job.barrier;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartRoute;
 import org.fulcrum.runtime.job.image.NumberedCodec;
-import org.fulcrum.runtime.job.move.JobContext;
-import org.fulcrum.runtime.job.move.JobLink;
 import org.fulcrum.runtime.job.move.JobMessage;
 import org.fulcrum.runtime.job.move.JobStorage;
 import org.fulcrum.runtime.job.store.CheckpointHome;
@@ -34,26 +31,26 @@ import org.slf4j.LoggerFactory;
 public final class RestartLeader implements RestartPeers, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestartLeader.class);
-    private static final long CANCELLATION_POLL_MILLIS = 250;
+    private static final Duration CANCELLATION_POLL = Duration.ofMillis(250);
 
-    private final JobContext context;
+    private final BarrierPorts ports;
     private final StoredJob label;
     private final JobStorage.ResumeOptions options;
     private final Job restarted;
     private final PartLinks links;
-    private final Set<JobLink> opened = ConcurrentHashMap.newKeySet();
+    private final List<BarrierLink> opened = new CopyOnWriteArrayList<>();
     private final List<CompletableFuture<Built>> builds = new ArrayList<>();
     private volatile boolean isClosed;
 
-    private record Built(JobLink link, PartRoute route) {}
+    private record Built(BarrierLink link, PartRoute route) {}
 
     /** Prepares the restart from a label with further parts. */
-    public RestartLeader(JobContext context, StoredJob label, JobStorage.ResumeOptions options) {
-        this.context = context;
+    public RestartLeader(BarrierPorts ports, StoredJob label, JobStorage.ResumeOptions options) {
+        this.ports = ports;
         this.label = label;
         this.options = options;
         restarted = label.job().atNextHome();
-        links = new PartLinks(restarted);
+        links = new PartLinks(ports, restarted);
     }
 
     @Override
@@ -64,10 +61,7 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
         for (StoredJob part : label.parts()) {
             builds.add(CompletableFuture.supplyAsync(
                     () -> build(part, home),
-                    task -> Thread.ofPlatform()
-                            .daemon()
-                            .name("restart " + part.job().id())
-                            .start(task)));
+                    task -> ports.workers().start("restart " + part.job().id(), task)));
         }
     }
 
@@ -91,7 +85,7 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
         if (isClosed) {
             throw new IOException("the restart has ended");
         }
-        JobLink link = context.connect(node);
+        BarrierLink link = ports.connect(node);
         opened.add(link);
         if (isClosed) {
             link.close();
@@ -99,13 +93,13 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
         link.send(request);
         return new Built(
                 link,
-                PartLinks.receive(link, JobMessage.PartBuilt.class, false, restarted)
+                PartLinks.receive(ports, link, JobMessage.PartBuilt.class, false, restarted)
                         .route());
     }
 
     @Override
     public void meet(String moveId, Cancellation cancellation) throws IOException {
-        RestartedPart own = new RestartedPart(context, moveId);
+        RestartedCopy own = ports.restartedCopy(moveId);
         List<PartRoute> routes = new ArrayList<>(List.of(own.route()));
         for (Built part : awaitBuilds(cancellation)) {
             links.add(part.route.part(), part.link);
@@ -122,9 +116,9 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
         CompletableFuture<?> all = CompletableFuture.allOf(builds.toArray(CompletableFuture<?>[]::new));
         while (!all.isDone() && builds.stream().noneMatch(CompletableFuture::isCompletedExceptionally)) {
             cancellation.check();
-            Object unusedEnd = all.handle((_, _) -> true)
-                    .completeOnTimeout(false, CANCELLATION_POLL_MILLIS, TimeUnit.MILLISECONDS)
-                    .join();
+            CompletableFuture<Boolean> wakeUp = all.handle((_, _) -> true);
+            ports.workers().schedule(CANCELLATION_POLL, () -> wakeUp.complete(false));
+            boolean unusedHasEnded = wakeUp.join();
         }
         for (CompletableFuture<Built> build : builds) {
             if (build.isCompletedExceptionally()) {
@@ -155,6 +149,6 @@ public final class RestartLeader implements RestartPeers, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        opened.forEach(JobLink::close);
+        opened.forEach(BarrierLink::close);
     }
 }

@@ -11,8 +11,8 @@ import org.fulcrum.runtime.job.protection.Guard;
 import org.fulcrum.runtime.job.store.CheckpointFiles;
 import org.fulcrum.runtime.job.store.CheckpointHome;
 
-/** The copy of a part that a restart has built on this node. It is frozen, and its network is closed. */
-record RestartedPart(JobContext context, String moveId) {
+/** The {@link RestartedCopy} of a real node. */
+record RestartedPart(JobContext context, String moveId) implements RestartedCopy {
 
     private PartNetwork network() {
         return context.networks().ofMove(moveId).orElseThrow();
@@ -22,29 +22,31 @@ record RestartedPart(JobContext context, String moveId) {
         return context.guards().connect(context.guards().ofMove(moveId).orElseThrow());
     }
 
-    PartRoute route() {
+    @Override
+    public PartRoute route() {
         return network().own();
     }
 
-    /** Replaces the routes of the image, so that no copy from before the restart can reach this one. */
-    void connect(List<PartRoute> all) {
+    @Override
+    public void connect(List<PartRoute> all) {
         List<PartRoute> peers =
                 all.stream().filter(route -> !route.equals(route())).toList();
         network().remember(peers);
         peers.forEach(route -> context.networks().connect(network(), route));
     }
 
-    void follow(CheckpointHome home) throws JobRefused {
+    @Override
+    public void follow(CheckpointHome home) throws JobRefused {
         require(() -> guard().follow(home.moveId()));
     }
 
-    /** {@code epoch} is that of the first part. */
-    void beginLog(long epoch) throws JobRefused {
+    @Override
+    public void beginLog(long epoch) throws JobRefused {
         require(() -> guard().beginLog(CheckpointFiles.firstNumberIn(epoch)));
     }
 
-    /** The first guard gives all parts their deadlines before the first part runs. */
-    void requireLease() throws JobRefused {
+    @Override
+    public void requireLease() throws JobRefused {
         require(() -> guard().protect());
     }
 

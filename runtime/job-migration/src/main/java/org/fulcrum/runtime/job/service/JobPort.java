@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.core.residency.JobHandover;
 import org.fulcrum.runtime.job.barrier.CheckpointFollower;
+import org.fulcrum.runtime.job.barrier.NodeBarrierPorts;
 import org.fulcrum.runtime.job.move.FileAnswers;
 import org.fulcrum.runtime.job.move.Handovers;
 import org.fulcrum.runtime.job.move.JobArrival;
@@ -87,8 +88,10 @@ record JobPort(
             case JobMessage.FindMove(String moveId) ->
                 link.send(new JobMessage.Report(
                         moveId, records.get(moveId).map(MoveRecord::state).orElse(JobHandover.UNKNOWN)));
-            case JobMessage.GuardPart request -> CheckpointFollower.serve(context, link, request);
-            case JobMessage.JoinCheckpoint request -> CheckpointFollower.serve(context, link, request);
+            case JobMessage.GuardPart request ->
+                CheckpointFollower.serve(new NodeBarrierPorts(context), NodeBarrierPorts.linkOf(link), request);
+            case JobMessage.JoinCheckpoint request ->
+                CheckpointFollower.serve(new NodeBarrierPorts(context), NodeBarrierPorts.linkOf(link), request);
             case JobMessage.RestartPart request -> storage.restartPart(link, request);
             case JobMessage.TunnelEnd end -> new TunnelTrials(context).serve(link, end);
             case JobMessage.Skip skip -> link.send(routes.answer(skip));

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.barrier.CheckpointLeader;
+import org.fulcrum.runtime.job.barrier.NodeBarrierPorts;
 import org.fulcrum.runtime.job.barrier.PartLinks;
 import org.fulcrum.runtime.job.move.CheckpointDestination;
 import org.fulcrum.runtime.job.move.Handovers;
@@ -64,7 +65,8 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
             if (!job.hasPeers()) {
                 return write(job, guard, CheckpointPeers.NONE);
             }
-            try (CheckpointLeader peers = new CheckpointLeader(context, job, CheckpointDestination.homeOf(guard))) {
+            try (CheckpointLeader peers =
+                    new CheckpointLeader(new NodeBarrierPorts(context), job, CheckpointDestination.homeOf(guard))) {
                 return write(job, guard, peers);
             }
         });
@@ -77,7 +79,7 @@ record NodeCheckpoints(JobContext context, Handovers handovers, MoveRecords reco
 
     @Override
     public MoveResult guardFurtherParts(Job first, boolean isLate) {
-        return PartLinks.guardFurtherParts(context, first, isLate);
+        return PartLinks.guardFurtherParts(new NodeBarrierPorts(context), first, isLate);
     }
 
     private interface Checkpoint {

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.barrier.NodeBarrierPorts;
 import org.fulcrum.runtime.job.barrier.RestartFollower;
 import org.fulcrum.runtime.job.barrier.RestartLeader;
 import org.fulcrum.runtime.job.image.NumberedCodec;
@@ -58,7 +59,7 @@ final class NodeJobStorage implements JobStorage {
         if (common.isEmpty()) {
             return resume(entry, options, RestartPeers.NONE);
         }
-        try (RestartLeader peers = new RestartLeader(context, common.get(), options)) {
+        try (RestartLeader peers = new RestartLeader(new NodeBarrierPorts(context), common.get(), options)) {
             MoveResult result = resume(entry, options, peers);
             if (result.succeeded()) {
                 peers.release();
@@ -70,7 +71,11 @@ final class NodeJobStorage implements JobStorage {
     /** Builds a further part for the node that restarts its job. That node has checked the part's files. */
     void restartPart(JobLink link, JobMessage.RestartPart request) throws IOException {
         StoredJob label = NumberedCodec.decode(StoredJob.class, request.label());
-        RestartFollower peers = new RestartFollower(context, link, label.job().atNextHome(), request.home());
+        RestartFollower peers = new RestartFollower(
+                new NodeBarrierPorts(context),
+                NodeBarrierPorts.linkOf(link),
+                label.job().atNextHome(),
+                request.home());
         try {
             peers.report(resume(
                     StoreEntry.ofPart(label),
