@@ -71,7 +71,7 @@ final class RebootLeader {
                     end(plan.get());
                     return;
                 }
-                step(plan.get());
+                step(plan.get().withVersionAt(clock.epochMillis()));
             } catch (IOException | RuntimeException e) {
                 LOG.error(
                         LogEvent.REBOOT_FAILED,

@@ -15,7 +15,7 @@ import org.fulcrum.runtime.api.reboot.RebootStage;
  *
  * @param leader the node that has taken the order, or its successor
  * @param by the name of the administrator
- * @param version counts the changes
+ * @param version rises with each change
  * @param stop why no further node is rebooted; empty while the reboot continues
  * @param warnings what jobs may miss at their new homes, and the processes that have ended with their node
  * @param term counts the changes of the leader
@@ -192,6 +192,27 @@ public record RebootPlan(
                 stop,
                 next,
                 nextWarnings,
+                term,
+                standbys);
+    }
+
+    /**
+     * Raises the version to the age of the plan in milliseconds. A leader does not store each change. After its
+     * restart, a mere count would therefore be lower than that of the copies, and other nodes would ignore its
+     * progress.
+     */
+    RebootPlan withVersionAt(long nowMillis) {
+        return new RebootPlan(
+                leader,
+                by,
+                startedMillis,
+                Math.max(version, nowMillis - startedMillis),
+                atOnce,
+                hibernates,
+                reason,
+                stop,
+                nodes,
+                warnings,
                 term,
                 standbys);
     }

@@ -222,4 +222,30 @@ class MultiNodeScenariosTest {
                             inSlurm(cluster, job).nodeList()));
         }
     }
+
+    /**
+     * A leader stores its plan only after important changes, but each of its steps raises the version of the copies.
+     */
+    @Test
+    void allNodesLearnTheEndOfARebootWhoseLeaderHasRestarted() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 4, false)) {
+            cluster.machine("n1").bootMillis = 120_000;
+            RebootWatch reboot = cluster.reboot(new RebootOrder(List.of("n1"), 1, false, ""));
+            cluster.time.run(110_000);
+
+            cluster.machine("n4").killDaemon(1_000);
+
+            assertTrue(cluster.time.runUntil(
+                    120_000,
+                    () -> cluster.machine("n4").rebootPlans.readAll().getFirst().hasEnded()));
+            cluster.time.run(10_000);
+            assertTrue(reboot.hasEnded());
+            assertEquals(
+                    List.of(true, true, true, true),
+                    cluster.machines.stream()
+                            .map(machine ->
+                                    machine.rebootPlans.readAll().getFirst().hasEnded())
+                            .toList());
+        }
+    }
 }
