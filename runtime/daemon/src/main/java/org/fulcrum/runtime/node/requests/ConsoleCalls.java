@@ -19,7 +19,9 @@ final class ConsoleCalls {
         CompletableFuture<?> pending = switch (call) {
             case "snapshot" -> CompletableFuture.completedFuture(operator.snapshot());
             case "request" ->
-                operator.send(fields.optionalText("node"), RequestJson.read(fields.textOrEmpty("request")));
+                operator.send(
+                        fields.optionalText("node"),
+                        RequestJson.read(fields.optionalText("request").orElse("")));
             case "events" -> operator.archive().events(fields.time("since"));
             default -> Release04Calls.answer(call, operator, fields, self);
         };

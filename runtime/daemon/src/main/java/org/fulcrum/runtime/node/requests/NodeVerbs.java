@@ -133,7 +133,7 @@ final class NodeVerbs {
     }
 
     static RebootOrder rebootOrder(RequestFields fields) throws OperatorException {
-        return NodeReboots.orderIn(fields.textOrEmpty("order"));
+        return NodeReboots.orderIn(fields.optionalText("order").orElse(""));
     }
 
     static SiteOrder siteOrder(String word) throws OperatorException {

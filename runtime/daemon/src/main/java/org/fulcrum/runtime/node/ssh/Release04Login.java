@@ -25,13 +25,15 @@ import org.fulcrum.runtime.wire.FlatJobOrder;
 /**
  * Sends requests to a login node of release 0.4, which has one call per kind. Never change these calls, and add none.
  */
-record Release04Login(Calls calls) {
+public record Release04Login(Calls calls) {
     /** Sends a call, and waits for its value. */
-    interface Calls {
+    public interface Calls {
+        /** Returns the value of the answer. */
         JsonElement ask(String call, Map<String, ?> fields) throws OperatorException;
     }
 
-    JsonElement resultOf(String node, Request<?> request) throws OperatorException {
+    /** Returns the result of a request. The node is empty for a request to the site. */
+    public JsonElement resultOf(String node, Request<?> request) throws OperatorException {
         return switch (request) {
             case ProcessRequest.ExplainProcess r
             when r.to().isPresent() ->
