@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.reflect.TypeToken;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.Map;
@@ -65,6 +66,11 @@ public final class RequestJson {
             throw new OperatorException(
                     "wrong-answer", "cannot read the answer, which may be of another release: " + causeOf(wrong));
         }
+    }
+
+    /** Returns whether a value has the class of a request's result. */
+    public static boolean isResultOf(Request<?> request, Object value) {
+        return TypeToken.get(request.resultType()).getRawType().isInstance(value);
     }
 
     private static String causeOf(Throwable failure) {

@@ -155,10 +155,16 @@ public final class NodeRequests implements Peers, AutoCloseable {
     /** Gives a result its type. The audit log needs that type, too. */
     private static ControlMessage.Answer withResult(ControlMessage.Question question, ControlMessage.Answer answer) {
         try {
-            return question instanceof ControlMessage.RequestQuestion q
-                            && answer instanceof ControlMessage.JsonAnswer(long id, String json)
-                    ? new ControlMessage.ResultAnswer(id, RequestJson.readResult(q.request(), json))
-                    : answer;
+            return switch (answer) {
+                case ControlMessage.JsonAnswer(long id, String json)
+                when question instanceof ControlMessage.RequestQuestion q ->
+                    new ControlMessage.ResultAnswer(id, RequestJson.readResult(q.request(), json));
+                case ControlMessage.ResultAnswer(long _, Object value)
+                when question instanceof ControlMessage.RequestQuestion q
+                        && !RequestJson.isResultOf(q.request(), value) ->
+                    throw new OperatorException("wrong-answer", "a node sent a result of the wrong type");
+                default -> answer;
+            };
         } catch (OperatorException unreadable) {
             return ControlMessage.ErrorAnswer.of(answer.id(), unreadable);
         }

@@ -209,6 +209,22 @@ class NodeRequestsTest {
     }
 
     @Test
+    void resultOfAnotherRequestIsAWrongAnswer() throws Exception {
+        try (StreamServer port = port("n2")) {
+            announce(port, NodeRelease.V0_4);
+            CompletableFuture<DrainPlan> plan = requests.send("n2", new NodeRequest.PlanDrain(), ANN);
+
+            try (RequestStream stream = connections.take()) {
+                long id = codec.decodeRequest(stream.receive()).question().id();
+                stream.send(codec.encodeAnswer(
+                        new ControlMessage.RequestQuestion(id, new NodeRequest.ShowKeys(), true),
+                        new ControlMessage.ResultAnswer(id, "00ff")));
+                assertEquals("wrong-answer", failure(plan).code());
+            }
+        }
+    }
+
+    @Test
     void nodeBeforeRelease04GetsNoRequest() throws Exception {
         try (StreamServer port = port("n2")) {
             announce(port, new NodeRelease(0, 3, 3, 3));

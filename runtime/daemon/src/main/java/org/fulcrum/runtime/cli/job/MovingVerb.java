@@ -83,7 +83,7 @@ public abstract class MovingVerb extends Verb {
     private int printResult(JsonObject answer) {
         JsonObject result = answer.getAsJsonObject("result");
         String text = subjectOf(answer) + " " + Tables.text(result, "text");
-        if (!json() && result.has("warnings")) { // a runtime of release 0.2 sends none
+        if (!json() && result.has("warnings")) {
             for (JsonObject warning : Tables.objects(result, "warnings")) {
                 err().println("warning " + Tables.text(warning, "code") + ": " + Tables.text(warning, "text"));
             }

@@ -2,7 +2,6 @@ package org.fulcrum.runtime.cli.readiness;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -105,10 +104,6 @@ public final class SurveyVerb extends Verb {
         shared.forEach(directory -> directories.add(directory.toAbsolutePath().toString()));
         request.add("shared", directories);
         JsonObject answer = ask(node, request, Verb::ignoreProgress);
-        if (new JsonPrimitive("unknown-verb").equals(answer.get("code"))) {
-            warn("the daemon runs an earlier release, so the survey covers only the Slurm jobs of this node");
-            return show(withoutDaemon());
-        }
         return isOk(answer) ? show(ReadinessJson.readNodes(answer.get("survey"))) : printRefusal(answer);
     }
 

@@ -86,7 +86,7 @@ public final class ProgramWords {
         return new Targets(ids, ids.size() > 1);
     }
 
-    /** Returns the word itself if it is a pid or unknown. A daemon of release 0.3 knows no names. */
+    /** Returns the word itself if it is a pid or unknown. */
     private static String lookUp(LocalClient node, String word) throws IOException {
         JsonObject request = Verb.request("job-name");
         request.addProperty("job", word);

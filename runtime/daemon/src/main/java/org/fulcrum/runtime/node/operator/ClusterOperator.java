@@ -2,7 +2,6 @@ package org.fulcrum.runtime.node.operator;
 
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +20,7 @@ import org.fulcrum.runtime.archive.LossSource;
 import org.fulcrum.runtime.archive.SiteArchive;
 import org.fulcrum.runtime.cluster.message.ControlMessage.VersionedPolicy;
 import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.cluster.request.NodeRequests;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.jobmanager.NodeJobs;
@@ -141,7 +141,9 @@ public class ClusterOperator implements Operator {
             case Query.ClusterSamples _ -> siteArchive().clusterSamples();
             case Query.PastAt q -> siteArchive().pastAt(q.time());
             case Query.AllPartners _ ->
-                at(node, name -> runAsync(() -> PartnerSurvey.ofAllSites(member.membership(), name, caller)));
+                at(
+                        node,
+                        name -> Answers.onNewThread(() -> PartnerSurvey.ofAllSites(member.membership(), name, caller)));
             case Query.PlanSwitchOff q -> at(node, name -> new SwitchOffQueries(this, name).plan(q.drain()));
             case Query.ShowSwitchOff _ -> at(node, name -> new SwitchOffQueries(this, name).state());
             case Query.ProgressAfter q ->
@@ -169,7 +171,7 @@ public class ClusterOperator implements Operator {
     /** Makes a running process a managed process, with these changes to its terms. */
     public CompletableFuture<ProcessKey> adopt(int pid, ProcessTerms.Change terms) {
         return member.nodeParts()
-                .map(local -> runAsync(() -> register(local.engine(), pid, terms)))
+                .map(local -> Answers.onNewThread(() -> register(local.engine(), pid, terms)))
                 .orElseGet(() -> CompletableFuture.failedFuture(new OperatorException(
                         "observer",
                         member.self() + " is an observer; run `fulcrum adopt` on the node of the process")));
@@ -199,20 +201,5 @@ public class ClusterOperator implements Operator {
                                         (MemberTable.Row<NodeReport> row) -> Math.max(row.ageMillis(), RECENT_MILLIS))
                                 .thenComparing(MemberTable.Row::name))
                         .map(MemberTable.Row::name);
-    }
-
-    /** Runs a request on a new thread, because the request may block. */
-    private static <T> CompletableFuture<T> runAsync(Callable<T> request) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        Thread.ofVirtual().name("asking").start(() -> {
-            try {
-                answer.complete(request.call());
-            } catch (OperatorException refused) {
-                answer.completeExceptionally(refused);
-            } catch (Exception failed) {
-                answer.completeExceptionally(new OperatorException("internal", failed.toString()));
-            }
-        });
-        return answer;
     }
 }

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.cluster.json.RequestJson;
+import org.fulcrum.runtime.api.request.JsonText;
+import org.fulcrum.runtime.cluster.json.ApiJson;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
@@ -82,6 +83,6 @@ final class LocalReplies {
 
     /** Returns a successful answer with the JSON of a request's result. */
     static JsonObject withResult(String name, Object result) {
-        return ok(name, JsonParser.parseString(RequestJson.writeResult(result)));
+        return ok(name, result instanceof JsonText(String json) ? JsonParser.parseString(json) : ApiJson.write(result));
     }
 }

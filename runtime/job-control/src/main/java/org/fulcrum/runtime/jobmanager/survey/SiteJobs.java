@@ -31,7 +31,7 @@ import org.fulcrum.runtime.security.Caller;
 
 /** Asks the nodes of the local site about jobs. Thread-safe. */
 public record SiteJobs(Membership membership) implements SiteNodes {
-    /** Selects the running jobs whose checkpoints fail, in place of an id. A node of release 0.3 finds no such job. */
+    /** Selects the running jobs whose checkpoints fail, in place of an id. */
     public static final String UNPROTECTED = "*unprotected";
 
     /** A node whose news are older than this time may be off. */
