@@ -168,10 +168,12 @@ class ArchitectureTest {
             .resideInAPackage(ALL_PACKAGES)
             .and()
             .resideOutsideOfPackages(DAEMON)
+            .and()
+            .resideOutsideOfPackage(RUNTIME + "cluster.json")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("picocli..", "com.google.gson..")
-            .because("only these packages handle commands and their JSON output");
+            .because("only these packages handle commands, requests and their JSON");
 
     @ArchTest
     static final ArchRule SAVING_A_JOB_DOES_NOT_KNOW_ITS_DESTINATION = noClasses()

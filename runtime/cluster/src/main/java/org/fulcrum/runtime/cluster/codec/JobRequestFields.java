@@ -3,7 +3,6 @@ package org.fulcrum.runtime.cluster.codec;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -155,12 +154,9 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
                                 r.resetsConnections(),
                                 false);
                     case JobRequest.Preempt r -> new JobRequestFields(Kind.PREEMPT, r.slurmId(), "");
-                    case RebootRequest.StartReboot r ->
-                        new JobRequestFields(
-                                Step.ORDER, ApiJson.write(r.order()).toString());
+                    case RebootRequest.StartReboot r -> new JobRequestFields(Step.ORDER, ApiJson.writeText(r.order()));
                     case RebootRequest.PreviewReboot r ->
-                        new JobRequestFields(
-                                Step.PREVIEW, ApiJson.write(r.order()).toString());
+                        new JobRequestFields(Step.PREVIEW, ApiJson.writeText(r.order()));
                     case RebootRequest.ShowReboot r ->
                         new JobRequestFields(Step.STATUS, r.asksLeader() ? "" : FROM_NODE);
                     case RebootRequest.CancelReboot r ->
@@ -278,8 +274,7 @@ record JobRequestFields(Kind kind, String job, int pid, String text, int number,
     }
 
     private RebootOrder rebootOrder() {
-        return Objects.requireNonNull(
-                ApiJson.read(JsonParser.parseString(text), RebootOrder.class), "the order is empty");
+        return Objects.requireNonNull(ApiJson.readText(text, RebootOrder.class), "the order is empty");
     }
 
     private JobOrder<?> order() {

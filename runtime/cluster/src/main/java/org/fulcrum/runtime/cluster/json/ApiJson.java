@@ -47,6 +47,16 @@ public final class ApiJson {
         return GSON.fromJson(json, type);
     }
 
+    /** Returns a value as the text of its JSON. */
+    public static String writeText(Object value) {
+        return write(value).toString();
+    }
+
+    /** Reads a value that {@link #writeText} has written. */
+    public static <T> T readText(String json, Class<T> type) {
+        return GSON.fromJson(json, type);
+    }
+
     static Object readGeneric(JsonElement json, Type type) {
         return GSON.fromJson(json, type);
     }

@@ -29,7 +29,7 @@ public final class RequestJson {
 
     /** Returns the JSON of a request. */
     public static String write(Request<?> request) {
-        return ApiJson.write(request).toString();
+        return ApiJson.writeText(request);
     }
 
     /** Reads a request. Refuses one that is incomplete, or that has a kind or an option of a later release. */
@@ -48,9 +48,7 @@ public final class RequestJson {
 
     /** Returns the JSON of a result. */
     public static String writeResult(Object result) {
-        return result instanceof JsonText(String text)
-                ? text
-                : ApiJson.write(result).toString();
+        return result instanceof JsonText(String text) ? text : ApiJson.writeText(result);
     }
 
     /** Reads the result of a request. Skips the fields of a later release. */

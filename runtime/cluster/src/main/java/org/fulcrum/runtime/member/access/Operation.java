@@ -113,10 +113,7 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                         ? on(Action.KEY, node, "seal the stored jobs again")
                         : on(Action.VIEW, node, "checkpoint directory");
             case RebootRequest.StartReboot r ->
-                on(
-                        Action.REBOOT,
-                        node,
-                        PlainText.shortened(ApiJson.write(r.order()).toString(), MAX_ORDER_CHARS));
+                on(Action.REBOOT, node, PlainText.shortened(ApiJson.writeText(r.order()), MAX_ORDER_CHARS));
             case RebootRequest.CancelReboot _ -> on(Action.REBOOT, node, "--cancel");
             case RebootRequest.RestartNode _ -> on(Action.REBOOT, node, "run reboot.command");
             case RebootRequest.ShowReboot _ -> on(Action.VIEW, node, "reboot");

@@ -127,6 +127,6 @@ public record Release04Login(Calls calls) {
     }
 
     private static Map<String, Object> fields(RebootOrder order) {
-        return Map.of("order", ApiJson.write(order).toString());
+        return Map.of("order", ApiJson.writeText(order));
     }
 }
