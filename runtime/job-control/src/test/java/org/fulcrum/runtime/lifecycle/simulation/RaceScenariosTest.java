@@ -141,4 +141,24 @@ class RaceScenariosTest {
             assertEquals(List.of(copy), job.running());
         }
     }
+
+    /** A requeue frees the task's turn some seconds before the task may start again. */
+    @Test
+    void taskOfAThrottledArrayKeepsItsTurnInAHandover() {
+        try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+            UserJob job = cluster.submit(1, false, 0);
+            String array = cluster.slurm.model.addArrayTasks(job.slurmId, 3, 1, 3_600);
+            cluster.time.run(15_000);
+
+            cluster.move(job.running().getFirst(), "n3");
+            cluster.time.run(20_000);
+
+            SlurmJob others = cluster.slurm.model.report(array);
+            assertEquals(
+                    List.of("n3"),
+                    job.running().stream().map(copy -> copy.machine.name).toList());
+            assertEquals(array + "_[1-3]", others.handle());
+            assertTrue(others.times().eligibleSeconds() <= cluster.time.epochMillis() / 1000 + 15, others::toString);
+        }
+    }
 }

@@ -86,6 +86,10 @@ final class RandomSchedule {
         int used = cluster.jobs.values().stream().mapToInt(job -> job.parts).sum();
         int parts = used == cluster.jobs.size() && oneIn(3) ? cluster.between(2, cluster.machines.size()) : 1;
         UserJob job = cluster.submit(parts, oneIn(2), cluster.between(0, 3));
+        if (cluster.hasSlurm && parts == 1 && oneIn(4)) {
+            String unusedArrayId = cluster.slurm.model.addArrayTasks(
+                    job.slurmId, cluster.between(1, 4), cluster.between(1, 3), cluster.between(5, 60));
+        }
         job.hasObstacle = oneIn(8);
         if (oneIn(4)) {
             time.after(cluster.between(2_000, 60_000), () -> cluster.finish(job));

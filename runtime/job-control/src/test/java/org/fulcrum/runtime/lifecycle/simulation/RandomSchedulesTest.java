@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs random schedules. {@code -Dschedules=N} sets their number, and the seed of the test run is that of the first
@@ -42,20 +40,6 @@ class RandomSchedulesTest {
             System.out.println(violation.getMessage());
             return Optional.of(violation);
         }
-    }
-
-    /**
-     * No scenario forces these races, so their schedules stand for them. A change of the model can change their events.
-     */
-    @ParameterizedTest
-    @CsvSource({
-        "100027139, the image of a further part stays after its resume",
-        "100028873, a preemption kills a further part during the hibernation",
-        "500010080, a preemption finds both parts stored for their guards",
-        "500068361, a failed handover ends after the restart of its job"
-    })
-    void rareRaceViolatesNoInvariant(long seed, String race) {
-        assertEquals(Optional.empty(), violationOf(seed), race);
     }
 
     @Test

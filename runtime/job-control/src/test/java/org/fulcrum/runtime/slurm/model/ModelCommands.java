@@ -24,7 +24,9 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
             String value = option.getValue();
             jobs = switch (option.getKey()) {
                 case "--states" -> jobs.filter(job -> value.equals("all") || value.contains(job.state));
-                case "--jobs" -> jobs.filter(job -> job.id.equals(value));
+                case "--jobs" ->
+                    jobs.filter(
+                            job -> List.of(job.id, job.handle(), job.arrayId).contains(value));
                 case "--name" -> jobs.filter(job -> job.name.equals(value));
                 case "--partition" -> jobs;
                 default -> throw new UnsupportedOperationException(option.toString());
@@ -66,7 +68,9 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
             }
             case "scancel" ->
                 model.jobs.values().stream()
-                        .filter(job -> (words.contains(job.id) || job.name.equals(values.get("--name")))
+                        .filter(job -> (words.contains(job.id)
+                                        || words.contains(job.handle())
+                                        || job.name.equals(values.get("--name")))
                                 && (job.is("RUNNING") || job.isQueued()))
                         .forEach(job -> model.end(job, "CANCELLED"));
             case "update" -> update(values);
@@ -122,7 +126,7 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
     }
 
     private String submit(Map<String, String> values, boolean isRequeueable) {
-        ModelJob job = new ModelJob(Integer.toString(model.jobs.size() + 1));
+        ModelJob job = new ModelJob(model.nextId());
         job.name = values.getOrDefault("--job-name", "");
         job.isRequeueable = isRequeueable;
         job.uid = Integer.parseInt(values.getOrDefault("--uid", "0"));
@@ -132,8 +136,7 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
         job.beginSeconds = time(values.getOrDefault("--begin", "now"));
         job.sleepSeconds = Long.parseLong(values.getOrDefault("--wrap", "0").replace("exec sleep ", ""));
         job.excluded.addAll(names(values.getOrDefault("--exclude", "")));
-        model.jobs.put(job.id, job);
-        return job.id;
+        return model.add(job).id;
     }
 
     private static List<String> names(String list) {
@@ -145,13 +148,19 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
     }
 
     private ModelJob living(String id) throws SlurmException {
-        ModelJob job = Objects.requireNonNull(model.jobs.get(id));
+        ModelJob job = model.named(id);
         require(job.is("RUNNING") || job.isQueued(), FINISHED);
         return job;
     }
 
+    private ModelJob waitingTasks(String arrayId) throws SlurmException {
+        ModelJob rest = Objects.requireNonNull(model.jobs.get(arrayId));
+        require(rest.isQueued(), NOT_PENDING);
+        return rest;
+    }
+
     private void requeue(List<String> words) throws SlurmException {
-        ModelJob job = Objects.requireNonNull(model.jobs.get(words.getLast()));
+        ModelJob job = model.named(words.getLast());
         if (words.contains("Incomplete") && !job.is("RUNNING")) {
             return;
         }
@@ -183,7 +192,9 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
             model.drainReasons.compute(node, (_, _) -> values.get("Reason"));
             return;
         }
-        ModelJob job = living(values.getOrDefault("JobId", ""));
+        String name = values.getOrDefault("JobId", "");
+        // Some tasks of a range may have started since the caller has listed them.
+        ModelJob job = name.contains("[") ? waitingTasks(name.split("_", 2)[0]) : living(name);
         String reservation = values.getOrDefault("ReservationName", "");
         require(reservation.isEmpty() || model.reservations.containsKey(reservation), NO_RESERVATION);
         require(job.isQueued() || Stream.of("StartTime", "ExcNodeList").noneMatch(values::containsKey), NOT_PENDING);

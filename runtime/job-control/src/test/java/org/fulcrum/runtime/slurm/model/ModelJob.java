@@ -36,8 +36,38 @@ final class ModelJob {
     String reservation = "";
     String comment = "";
 
+    /** Empty outside of an array. The record with this id stands for all tasks that have never started. */
+    String arrayId = "";
+
+    int firstTask;
+    int lastTask;
+
+    /** Max number of the array's tasks that run at once. */
+    int throttle;
+
     ModelJob(String id) {
         this.id = id;
+    }
+
+    /** Returns the name in commands. */
+    String handle() {
+        return arrayId.isEmpty()
+                ? id
+                : arrayId + "_" + (firstTask == lastTask ? firstTask : "[" + firstTask + "-" + lastTask + "]");
+    }
+
+    /** Gives the first waiting task of an array a record of its own. */
+    ModelJob splitOff(String newId) {
+        ModelJob task = new ModelJob(newId);
+        task.uid = uid;
+        task.nodeCount = nodeCount;
+        task.limitMinutes = limitMinutes;
+        task.sleepSeconds = sleepSeconds;
+        task.arrayId = arrayId;
+        task.throttle = throttle;
+        task.firstTask = firstTask;
+        task.lastTask = firstTask++;
+        return task;
     }
 
     boolean is(String wanted) {
@@ -56,9 +86,9 @@ final class ModelJob {
                 : priority == 0 ? "JobHeldUser" : beginSeconds > nowSeconds ? "BeginTime" : obstacle;
         return new SlurmJob(
                 id,
-                id,
-                "",
-                false,
+                handle(),
+                arrayId,
+                id.equals(arrayId) && is("PENDING") || reason.equals("JobArrayTaskLimit"),
                 new SlurmJob.Owner(uid, uid, hasAccounting ? "lab" : "", hasAccounting ? "normal" : ""),
                 state,
                 reason,

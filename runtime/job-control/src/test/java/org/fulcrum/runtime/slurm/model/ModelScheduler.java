@@ -86,6 +86,13 @@ public final class ModelScheduler {
 
     /** A requeued job no longer counts against a limit while its processes end. */
     private Optional<String> ruleAgainst(ModelJob job) {
+        if (!job.arrayId.isEmpty()
+                && jobs.values().stream()
+                                .filter(task -> task.arrayId.equals(job.arrayId) && task.is("RUNNING"))
+                                .count()
+                        >= job.throttle) {
+            return Optional.of("JobArrayTaskLimit");
+        }
         if (hasReached(rules.maxRunningPerUser(), job.uid, other -> other.is("RUNNING"))) {
             return Optional.of("QOSMaxJobsPerUserLimit");
         }
@@ -137,15 +144,16 @@ public final class ModelScheduler {
                 .anyMatch(job -> job.reservation.equals(reservation) && (job.isQueued() || job.is("RUNNING")));
     }
 
-    private void tryToStart(ModelJob job) {
+    private void tryToStart(ModelJob waiting) {
         List<String> chosen = nodes.stream()
                 .filter(node -> !drainReasons.containsKey(node)
                         && !downNodes.contains(node)
-                        && !job.excluded.contains(node)
-                        && freeCpus(node, job.reservation) > 0)
-                .limit(job.nodeCount)
+                        && !waiting.excluded.contains(node)
+                        && freeCpus(node, waiting.reservation) > 0)
+                .limit(waiting.nodeCount)
                 .toList();
-        if (chosen.size() == job.nodeCount && ruleAgainst(job).isEmpty()) {
+        if (chosen.size() == waiting.nodeCount && ruleAgainst(waiting).isEmpty()) {
+            ModelJob job = waiting.firstTask == waiting.lastTask ? waiting : add(waiting.splitOff(nextId()));
             job.state = "RUNNING";
             job.nodes = chosen;
             job.startSeconds = now();
@@ -154,6 +162,43 @@ public final class ModelScheduler {
                 launcher.launch(report(job.id));
             }
         }
+    }
+
+    String nextId() {
+        return Integer.toString(jobs.size() + 1);
+    }
+
+    ModelJob add(ModelJob job) {
+        jobs.put(job.id, job);
+        return job;
+    }
+
+    /** Returns the job that a command names. The id of an array would name all its tasks, which Fulcrum must avoid. */
+    ModelJob named(String name) {
+        return jobs.values().stream()
+                .filter(job -> job.handle().equals(name) || job.id.equals(name) && !job.arrayId.equals(name))
+                .findFirst()
+                .orElseThrow(() -> new UnsupportedOperationException("a command names the job " + name));
+    }
+
+    /**
+     * Makes a waiting job the first task of an array, and returns the id of that array. The other tasks only sleep.
+     *
+     * @param throttle max number of tasks that run at once
+     */
+    public String addArrayTasks(String id, int others, int throttle, long sleepSeconds) {
+        ModelJob first = get(id);
+        ModelJob rest = add(new ModelJob(nextId()));
+        rest.uid = first.uid;
+        rest.limitMinutes = first.limitMinutes;
+        rest.sleepSeconds = sleepSeconds;
+        rest.firstTask = 1;
+        rest.lastTask = others;
+        for (ModelJob job : List.of(first, rest)) {
+            job.arrayId = rest.id;
+            job.throttle = throttle;
+        }
+        return rest.id;
     }
 
     /** Returns the CPUs that jobs have on a node. */
