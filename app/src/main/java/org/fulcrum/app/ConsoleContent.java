@@ -20,7 +20,7 @@ import javafx.scene.input.KeyCombination;
 import javafx.scene.layout.BorderPane;
 import javafx.scene.layout.StackPane;
 import javafx.util.Duration;
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.activity.ActivityView;
 import org.fulcrum.views.kit.FullTextLayer;
 import org.fulcrum.views.kit.FullTexts;

@@ -17,7 +17,7 @@ import javafx.scene.Scene;
 import javafx.scene.layout.Region;
 import javafx.scene.text.Font;
 import javafx.stage.Stage;
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.kit.Theme;
 import org.jspecify.annotations.Nullable;
 

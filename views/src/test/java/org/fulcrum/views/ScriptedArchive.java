@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PastCluster;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.api.request.Request;
 
 /** An archive for tests. Answers requests for events at once; the test answers requests for samples. */
@@ -92,8 +93,8 @@ public final class ScriptedArchive implements Archive {
     }
 
     @Override
-    public CompletableFuture<Past> pastAt(Instant time) {
-        return CompletableFuture.completedFuture(new Past(Samples.cluster(), List.of()));
+    public CompletableFuture<PastCluster> pastAt(Instant time) {
+        return CompletableFuture.completedFuture(new PastCluster(Samples.cluster(), List.of()));
     }
 
     @Override

@@ -9,23 +9,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.Access;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.DrainPlan;
-import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodePartners;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.Verdict;
-import org.fulcrum.runtime.api.reboot.Reboots;
+import org.fulcrum.runtime.api.operator.Archive;
+import org.fulcrum.runtime.api.operator.Jobs;
+import org.fulcrum.runtime.api.operator.Operator;
+import org.fulcrum.runtime.api.operator.Reboots;
 import org.fulcrum.runtime.api.request.Request;
 
 /** An operator for tests. Records each request. The test decides when and how the request is answered. */

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.fulcrum.runtime.api.operator.Reboots;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
-import org.fulcrum.runtime.api.reboot.Reboots;
 import org.fulcrum.runtime.api.request.Request;
 
 /** Records the orders about rolling reboots. Answers at once with what a test has set. */

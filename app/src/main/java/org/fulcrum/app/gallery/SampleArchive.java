@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -18,6 +17,7 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PastCluster;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.views.kit.data.Formats;
 
@@ -167,9 +167,9 @@ final class SampleArchive {
         return time.atOffset(ZoneOffset.UTC);
     }
 
-    Archive.Past pastAt(Instant time) {
+    PastCluster pastAt(Instant time) {
         ClusterSnapshot past =
                 cluster.snapshot((int) (Duration.between(now.takenAt(), time).toMillis() / 200));
-        return new Archive.Past(past, new SampleJobs(past, false).all());
+        return new PastCluster(past, new SampleJobs(past, false).all());
     }
 }

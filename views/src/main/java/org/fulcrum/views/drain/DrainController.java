@@ -2,7 +2,7 @@ package org.fulcrum.views.drain;
 
 import java.util.concurrent.Executor;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Notice;

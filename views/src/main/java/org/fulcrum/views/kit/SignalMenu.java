@@ -4,7 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import javafx.scene.control.MenuButton;
 import javafx.scene.control.MenuItem;
-import org.fulcrum.runtime.api.Jobs;
+import org.fulcrum.runtime.api.operator.Jobs;
 import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Formats;

@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.kit.SignalMenu;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Notice;

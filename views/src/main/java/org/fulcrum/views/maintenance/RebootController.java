@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.views.kit.data.Answer;
 import org.fulcrum.views.kit.data.Notice;

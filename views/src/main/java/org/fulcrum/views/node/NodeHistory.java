@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executor;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.NodeSample;
+import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.views.events.EventLog;
 import org.fulcrum.views.kit.data.Answer;
 

@@ -15,7 +15,7 @@ import javafx.scene.input.KeyEvent;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
 import javafx.scene.layout.VBox;
-import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.views.events.EventLog;
 import org.fulcrum.views.kit.Controls;
 import org.fulcrum.views.map.model.MapModel;

@@ -12,7 +12,7 @@ import javafx.scene.control.ToggleButton;
 import javafx.scene.layout.BorderPane;
 import javafx.scene.layout.HBox;
 import javafx.scene.layout.Priority;
-import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.kit.Controls;

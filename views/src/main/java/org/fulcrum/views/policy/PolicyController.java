@@ -2,7 +2,7 @@ package org.fulcrum.views.policy;
 
 import java.util.Map;
 import java.util.concurrent.Executor;
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.kit.data.Answer;
 
 /** Sends policy changes to the cluster, one at a time. */

@@ -1,9 +1,9 @@
 package org.fulcrum.views.sites;
 
 import java.util.concurrent.Executor;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.SiteOrder;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.kit.data.Notice;
 import org.fulcrum.views.map.model.SiteCommands;
 import org.fulcrum.views.plan.PlanController;

@@ -3,7 +3,7 @@ package org.fulcrum.views.events;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
-import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.views.ManualClock;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedArchive;

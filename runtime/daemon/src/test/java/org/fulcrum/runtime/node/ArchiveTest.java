@@ -16,14 +16,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSnapshot;
+import org.fulcrum.runtime.api.PastCluster;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.api.export.EventExport;
+import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.testing.Await;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Test;
@@ -175,14 +176,14 @@ class ArchiveTest {
                 Await.until(
                         "a snapshot has the program",
                         () -> archive.pastAt(Instant.now())
-                                .thenApply(Archive.Past::snapshot)
+                                .thenApply(PastCluster::snapshot)
                                 .join()
                                 .process(new ProcessKey("n1", 100))
                                 .isPresent());
                 assertTrue(assertThrows(
                                 ExecutionException.class,
                                 () -> archive.pastAt(adopted.minusSeconds(3600))
-                                        .thenApply(Archive.Past::snapshot)
+                                        .thenApply(PastCluster::snapshot)
                                         .get())
                         .toString()
                         .contains("OperatorException: nothing is stored about"));

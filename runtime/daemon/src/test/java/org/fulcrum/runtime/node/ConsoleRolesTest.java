@@ -16,12 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PastCluster;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
@@ -32,6 +31,7 @@ import org.fulcrum.runtime.api.connection.ConnectionSettings;
 import org.fulcrum.runtime.api.connection.Connector;
 import org.fulcrum.runtime.api.connection.ConsoleKey;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.request.JobAction;
@@ -173,7 +173,7 @@ class ConsoleRolesTest {
     private static String storedCommand(Operator console, String whose) {
         Supplier<Optional<String>> stored = () -> console.archive()
                 .pastAt(Instant.now())
-                .thenApply(Archive.Past::snapshot)
+                .thenApply(PastCluster::snapshot)
                 .handle((snapshot, none) -> none == null
                         ? snapshot.process(process(whose)).map(ProcessSnapshot::command)
                         : Optional.<String>empty())

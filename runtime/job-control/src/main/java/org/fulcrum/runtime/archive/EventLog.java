@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterEvent;
 import org.fulcrum.runtime.api.EventList;
+import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.member.membership.Visibility;
 
 /** The events on the disk of one node. One thread may add events; all threads may read. */

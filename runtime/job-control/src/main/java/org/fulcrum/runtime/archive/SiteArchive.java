@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PastCluster;
+import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
@@ -96,10 +97,10 @@ public final class SiteArchive {
     }
 
     /** Answers {@link Archive#pastAt}. */
-    public CompletableFuture<Archive.Past> pastAt(Instant time) {
+    public CompletableFuture<PastCluster> pastAt(Instant time) {
         return storedAt(time).thenApply(stored -> {
             ClusterSnapshot snapshot = toSnapshot(stored);
-            return new Archive.Past(
+            return new PastCluster(
                     snapshot,
                     stored.rosters().stream()
                             .flatMap(roster -> roster.visibleTo(view).jobsIn(snapshot))

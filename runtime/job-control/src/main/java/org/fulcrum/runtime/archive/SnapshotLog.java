@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.fulcrum.runtime.api.Archive;
+import org.fulcrum.runtime.api.operator.Archive;
 
 /**
  * The snapshots of the last 6 h, on the disk of an archivist. A line has the times from and until which the snapshot

@@ -19,10 +19,10 @@ import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSnapshot;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.SlurmOverview;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 
 /**

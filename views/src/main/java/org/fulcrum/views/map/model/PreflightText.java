@@ -2,10 +2,10 @@ package org.fulcrum.views.map.model;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import org.fulcrum.runtime.api.Jobs;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.operator.Jobs;
 import org.fulcrum.views.kit.data.Estimates;
 import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.JobEntry;

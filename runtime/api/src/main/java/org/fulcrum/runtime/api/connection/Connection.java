@@ -1,6 +1,6 @@
 package org.fulcrum.runtime.api.connection;
 
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.operator.Operator;
 
 /** A console's connection to a cluster. Offers all operations of {@link Operator} until the connection is closed. */
 public interface Connection extends Operator, AutoCloseable {

@@ -2,11 +2,11 @@ package org.fulcrum.runtime.api.request;
 
 import java.time.Instant;
 import java.util.List;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.ClusterSample;
 import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSample;
+import org.fulcrum.runtime.api.PastCluster;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
@@ -28,7 +28,7 @@ public sealed interface Query<R> extends Request<R> {
     record ClusterSamples() implements Query<List<ClusterSample>> {}
 
     /** Returns the cluster at an earlier time. */
-    record PastAt(Instant time) implements Query<Archive.Past> {}
+    record PastAt(Instant time) implements Query<PastCluster> {}
 
     /** Returns whose guests the nodes of all sites accept. */
     record AllPartners() implements Query<List<NodePartners>> {}

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeRelease;
-import org.fulcrum.runtime.api.Operator;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.cluster.ControlPlane;
 import org.fulcrum.runtime.cluster.GossipListener;
 import org.fulcrum.runtime.cluster.group.GroupSettings;

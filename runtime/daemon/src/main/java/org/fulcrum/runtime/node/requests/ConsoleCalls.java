@@ -2,8 +2,8 @@ package org.fulcrum.runtime.node.requests;
 
 import com.google.gson.JsonObject;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.cluster.json.ApiJson;
 import org.fulcrum.runtime.cluster.json.RequestJson;
 

@@ -1,10 +1,10 @@
 package org.fulcrum.runtime.node.requests;
 
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.Archive;
 import org.fulcrum.runtime.api.Destination;
-import org.fulcrum.runtime.api.Operator;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PastCluster;
+import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.wire.FlatJobOrder;
 
 /**
@@ -62,8 +62,8 @@ final class Release04Calls {
             case "job-free" -> operator.jobs().free(fields.text("node"), fields.text("job"));
             case "node-samples" -> operator.archive().nodeSamples(fields.text("node"));
             case "cluster-samples" -> operator.archive().clusterSamples();
-            case "snapshot-at" -> operator.archive().pastAt(fields.time("time")).thenApply(Archive.Past::snapshot);
-            case "jobs-at" -> operator.archive().pastAt(fields.time("time")).thenApply(Archive.Past::jobs);
+            case "snapshot-at" -> operator.archive().pastAt(fields.time("time")).thenApply(PastCluster::snapshot);
+            case "jobs-at" -> operator.archive().pastAt(fields.time("time")).thenApply(PastCluster::jobs);
             default -> throw new OperatorException("unknown-verb", "no such call: " + call);
         };
     }

@@ -13,21 +13,18 @@ import org.junit.jupiter.api.Test;
 
 class DrainPlanTableTest {
     @Test
-    void planShowsAPartByNameAndAJobOfAnOlderNodeById() {
+    void planShowsAPartByName() {
         JobDrainPlan.Step part = new JobDrainPlan.Step(
                 "j-ap1", "j-a/n2", "", "ann", "sim", "n3", 1, List.of(Reason.note("best", "has room")), 1, false, 0);
         JsonObject plan = JobJson.GSON
-                .toJsonTree(new JobDrainPlan("n2", List.of(part, part), List.of(), List.of(), Map.of(), List.of()))
+                .toJsonTree(new JobDrainPlan("n2", List.of(part), List.of(), List.of(), Map.of(), List.of()))
                 .getAsJsonObject();
         plan.add("departures", new JsonArray());
         plan.add("staying", new JsonArray());
-        plan.getAsJsonArray("jobs").get(1).getAsJsonObject().remove("shownId");
 
         List<String> lines = JobTables.plan(plan);
 
-        assertEquals(
-                List.of("j-a/n2", "j-ap1"),
-                lines.subList(1, 3).stream().map(line -> line.split(" ")[0]).toList());
-        assertEquals("job j-a/n2: note: has room", lines.get(3));
+        assertEquals("j-a/n2", lines.get(1).split(" ")[0]);
+        assertEquals("job j-a/n2: note: has room", lines.get(2));
     }
 }

@@ -1,7 +1,9 @@
-package org.fulcrum.runtime.api.reboot;
+package org.fulcrum.runtime.api.operator;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.fulcrum.runtime.api.reboot.RebootOrder;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.request.Query;
 import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.api.request.RequestSender;

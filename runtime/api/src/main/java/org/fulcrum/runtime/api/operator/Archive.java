@@ -1,10 +1,14 @@
-package org.fulcrum.runtime.api;
+package org.fulcrum.runtime.api.operator;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.ClusterSample;
+import org.fulcrum.runtime.api.EventList;
+import org.fulcrum.runtime.api.NodeSample;
+import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.PastCluster;
 import org.fulcrum.runtime.api.request.Query;
 import org.fulcrum.runtime.api.request.RequestSender;
 
@@ -35,11 +39,8 @@ public interface Archive extends RequestSender {
         return sendToSite(new Query.ClusterSamples());
     }
 
-    /** The cluster at an earlier time. */
-    record Past(ClusterSnapshot snapshot, List<JobSnapshot> jobs) {}
-
     /** Returns the nodes, programs and jobs as they were at a time, or shortly before. */
-    default CompletableFuture<Past> pastAt(Instant time) {
+    default CompletableFuture<PastCluster> pastAt(Instant time) {
         return sendToSite(new Query.PastAt(time));
     }
 }
