@@ -158,9 +158,8 @@ class WireTest {
     }
 
     @Test
-    void reattachedHostWithoutAVersionSpeaksTheProtocolOfRelease0_1() throws FrameException {
-        Wire.Reattached first = Wire.reattached(new byte[] {1});
-        assertEquals(List.of(true, 2, 0), List.of(first.frozen(), first.protocol(), first.vdso().length));
+    void reattachedHostMustNameItsProtocol() throws FrameException {
+        assertThrows(FrameException.class, () -> Wire.reattached(new byte[] {1}));
         assertEquals(0, Wire.reattached(new byte[] {1, 3}).vdso().length, "release 0.2 sends no vdso");
         Wire.Reattached later = Wire.reattached(Wire.reattached(new Wire.Reattached(false, 200, new byte[] {7})));
         assertEquals(List.of(false, 200), List.of(later.frozen(), later.protocol()));

@@ -24,7 +24,6 @@ import org.fulcrum.postal.codec.FrameHeader;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.cluster.message.AddressedEntry;
-import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.gossip.GossipEntry;
 import org.fulcrum.runtime.core.gossip.MemberTable;
@@ -227,8 +226,7 @@ class GossipCodecTest {
     @Test
     void noControlMessageBeginsLikeGossip() throws Exception {
         assertTrue(GossipCodec.isGossip(golden(), 0, golden().length));
-        for (ControlMessage message : Samples.all().values()) {
-            byte[] bytes = new WireCodec().encode(message);
+        for (byte[] bytes : WireCodecTest.allGolden()) {
             assertFalse(GossipCodec.isGossip(bytes, 0, bytes.length));
         }
     }

@@ -47,7 +47,7 @@ class WireCodecTest {
         return HexFormat.of().parseHex(all.getProperty(name.replace(' ', '_'), ""));
     }
 
-    private static List<byte[]> allGolden() {
+    static List<byte[]> allGolden() {
         return Samples.all().keySet().stream().map(WireCodecTest::golden).toList();
     }
 
