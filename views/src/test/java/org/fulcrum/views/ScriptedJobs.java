@@ -74,7 +74,12 @@ public final class ScriptedJobs implements Jobs {
                 Samples.TAKEN_AT.minusSeconds(60),
                 Optional.empty(),
                 "",
-                List.of());
+                List.of(),
+                Optional.empty(),
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns a job as a part of the job j-1, whose parts are n1 and n2. The id of the second part is j-1p1. */
@@ -94,7 +99,8 @@ public final class ScriptedJobs implements Jobs {
                 job.image(),
                 slurmId,
                 job.waiting(),
-                Optional.of(new JobSnapshot.Parts("j-1", job.key().id().equals("j-1") ? all : all.subList(1, 2))));
+                Optional.of(new JobSnapshot.Parts("j-1", job.key().id().equals("j-1") ? all : all.subList(1, 2))),
+                Optional.empty());
     }
 
     /** Returns a stored job of the user ada, as a node reports it. */
@@ -112,6 +118,8 @@ public final class ScriptedJobs implements Jobs {
                 List.of(),
                 Optional.of(new JobSnapshot.Image(since, 3 << 20, false)),
                 "",
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

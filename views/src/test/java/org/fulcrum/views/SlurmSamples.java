@@ -55,6 +55,8 @@ public final class SlurmSamples {
                 List.of(),
                 Optional.empty(),
                 Integer.toString(id),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
         obstacle.ifPresent(kind -> kinds.put("j-" + id, kind.word()));
         String name = Integer.toString(id);

@@ -114,6 +114,8 @@ final class SampleJobs {
                 List.of(),
                 Optional.empty(),
                 hasSlurm ? Integer.toString(pid) : "",
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         return program.equals("python3")
                 ? job.with(new JobSnapshot.Checkpoints(600_000, Optional.of(now.minusSeconds(200)), ""))

@@ -78,6 +78,8 @@ final class SampleSlurm {
                 List.of(),
                 Optional.of(new JobSnapshot.Image(now.minusSeconds(40), 3L << 30, true)),
                 "1742",
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -104,7 +104,8 @@ record Roster(String node, long incarnation, List<Entry> jobs, Set<Integer> othe
                             Optional.empty(),
                             "",
                             Optional.empty(),
-                            entry.parts()));
+                            entry.parts(),
+                            Optional.empty()));
         });
     }
 }

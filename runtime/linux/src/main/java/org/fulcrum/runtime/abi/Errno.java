@@ -63,9 +63,6 @@ public final class Errno {
     /** File name too long. */
     public static final int ENAMETOOLONG = 36;
 
-    /** Message too long. */
-    public static final int EMSGSIZE = 90;
-
     /** No such system call. */
     public static final int ENOSYS = 38;
 

@@ -55,7 +55,6 @@ public final class FileControl {
     public static final int TIOCGWINSZ = 0x5413;
     public static final int TIOCSWINSZ = 0x5414;
     public static final int FIONREAD = 0x541B;
-    public static final int TIOCGSID = 0x5429;
     public static final int TIOCSPTLCK = 0x4004_5431;
     public static final int TFD_IOC_SET_TICKS = 0x4008_5400;
     public static final int POSIX_FADV_RANDOM = 1;

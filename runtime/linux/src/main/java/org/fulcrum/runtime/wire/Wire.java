@@ -38,7 +38,7 @@ public final class Wire {
      * The payload of REATTACHED.
      *
      * @param protocol the version in which the host serves the body
-     * @param vdso the vdso that the program expects; a host before release 0.3 sends none
+     * @param vdso the vdso that the program expects
      */
     public record Reattached(boolean frozen, int protocol, byte[] vdso) {}
 
@@ -53,7 +53,7 @@ public final class Wire {
     /** Decodes the payload of REATTACHED. */
     public static Reattached reattached(byte[] payload) throws FrameException {
         FrameReader r = new FrameReader(payload);
-        return new Reattached(r.bool(), r.u8(), r.remaining() > 0 ? r.bytes(payload.length) : new byte[0]);
+        return new Reattached(r.bool(), r.u8(), r.bytes(payload.length));
     }
 
     /** Encodes one text, of which at most 2,000 characters are kept. */

@@ -158,9 +158,9 @@ class WireTest {
     }
 
     @Test
-    void reattachedHostMustNameItsProtocol() throws FrameException {
+    void reattachedHostMustSendItsProtocolAndVdso() throws FrameException {
         assertThrows(FrameException.class, () -> Wire.reattached(new byte[] {1}));
-        assertEquals(0, Wire.reattached(new byte[] {1, 3}).vdso().length, "release 0.2 sends no vdso");
+        assertThrows(FrameException.class, () -> Wire.reattached(new byte[] {1, 3}));
         Wire.Reattached later = Wire.reattached(Wire.reattached(new Wire.Reattached(false, 200, new byte[] {7})));
         assertEquals(List.of(false, 200), List.of(later.frozen(), later.protocol()));
         assertArrayEquals(new byte[] {7}, later.vdso());

@@ -173,7 +173,7 @@ public final class GuestBody implements LinkedBody {
         int port = r.int32();
         String token = r.string(StreamServer.MAX_TOKEN_BYTES);
         MoveTiming timing = new MoveTiming(r.int64(), r.int64());
-        long maxBytesWithoutRounds = r.remaining() > 0 ? r.int64() : 0; // release 0.3 lacks this field
+        long maxBytesWithoutRounds = r.int64();
         Precopy.Connector target = () -> host.server().client().open(peer, port, token, Frames.PURPOSE_PRECOPY);
         capture.wantRounds(true);
         commands.enqueue(

@@ -31,7 +31,12 @@ class RankPlacesTest {
                 Samples.TAKEN_AT,
                 Optional.empty(),
                 "",
-                List.of());
+                List.of(),
+                Optional.empty(),
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         SnapshotIndex cluster =
                 ScriptedJobs.index(Samples.cluster(ranks.toArray(ProcessSnapshot[]::new)), "admin", job);
 

@@ -90,40 +90,6 @@ public record JobSnapshot(
         warnings = List.copyOf(warnings);
     }
 
-    /** Creates a job without protection. */
-    public JobSnapshot(
-            JobKey key,
-            String name,
-            String state,
-            String user,
-            String command,
-            List<Member> members,
-            Instant started,
-            Optional<End> end,
-            String obstacle,
-            List<String> warnings,
-            Optional<Image> image,
-            String slurmId,
-            Optional<JobWait> waiting,
-            Optional<Parts> parts) {
-        this(
-                key,
-                name,
-                state,
-                user,
-                command,
-                members,
-                started,
-                end,
-                obstacle,
-                warnings,
-                image,
-                slurmId,
-                waiting,
-                parts,
-                Optional.empty());
-    }
-
     /** Returns this Slurm job under the id that squeue shows, such as {@code 20_1} for the task of an array. */
     public JobSnapshot withHandle(String handle) {
         String prefix = "slurm/" + slurmId;
@@ -165,65 +131,5 @@ public record JobSnapshot(
                 waiting,
                 parts,
                 Optional.of(protection));
-    }
-
-    /** Creates a job without parts. */
-    public JobSnapshot(
-            JobKey key,
-            String name,
-            String state,
-            String user,
-            String command,
-            List<Member> members,
-            Instant started,
-            Optional<End> end,
-            String obstacle,
-            List<String> warnings,
-            Optional<Image> image,
-            String slurmId,
-            Optional<JobWait> waiting) {
-        this(
-                key,
-                name,
-                state,
-                user,
-                command,
-                members,
-                started,
-                end,
-                obstacle,
-                warnings,
-                image,
-                slurmId,
-                waiting,
-                Optional.empty());
-    }
-
-    /** Creates a job that is not stored, and is no job of Slurm. */
-    public JobSnapshot(
-            JobKey key,
-            String name,
-            String state,
-            String user,
-            String command,
-            List<Member> members,
-            Instant started,
-            Optional<End> end,
-            String obstacle,
-            List<String> warnings) {
-        this(
-                key,
-                name,
-                state,
-                user,
-                command,
-                members,
-                started,
-                end,
-                obstacle,
-                warnings,
-                Optional.empty(),
-                "",
-                Optional.empty());
     }
 }

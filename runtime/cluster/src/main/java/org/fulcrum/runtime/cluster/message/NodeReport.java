@@ -63,44 +63,6 @@ public record NodeReport(
     /** Max number of partner sites in a report. */
     public static final int MAX_PARTNERS = 32;
 
-    /** Creates the report of a member without guests from other sites. */
-    public NodeReport(
-            String name,
-            long incarnation,
-            long sequence,
-            boolean observer,
-            String address,
-            NodeReading reading,
-            List<HomeReport> homes,
-            List<GuestReport> guests,
-            List<Activity> activities,
-            int unlistedProcesses,
-            CpuFeatures cpu,
-            long changes,
-            NodeAvailability availability,
-            List<Recommendation> recommendations,
-            String site,
-            List<String> partners) {
-        this(
-                name,
-                incarnation,
-                sequence,
-                observer,
-                address,
-                reading,
-                homes,
-                guests,
-                activities,
-                unlistedProcesses,
-                cpu,
-                changes,
-                availability,
-                recommendations,
-                site,
-                partners,
-                0);
-    }
-
     /** Copies the lists. */
     public NodeReport {
         partners = List.copyOf(partners);

@@ -31,6 +31,7 @@ public record ObserverReport(String name, String site, long incarnation) impleme
                 NodeAvailability.OPEN,
                 List.of(),
                 site,
-                List.of());
+                List.of(),
+                0);
     }
 }

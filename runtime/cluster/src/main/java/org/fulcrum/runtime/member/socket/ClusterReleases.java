@@ -35,7 +35,6 @@ public final class ClusterReleases {
         }
     }
 
-    /** The snapshot of a runtime of release 0.1 lacks the keys. */
     private static Optional<NodeRelease> releaseOf(JsonObject node) {
         if (!node.has("release") || node.get("release").isJsonNull()) {
             return Optional.empty();

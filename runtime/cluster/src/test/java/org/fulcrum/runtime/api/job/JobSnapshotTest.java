@@ -23,7 +23,8 @@ class JobSnapshotTest {
             Optional.empty(),
             "",
             Optional.empty(),
-            Optional.of(new JobSnapshot.Parts("j-a", List.of(new JobSnapshot.Part("n2", "j-ap1")))));
+            Optional.of(new JobSnapshot.Parts("j-a", List.of(new JobSnapshot.Part("n2", "j-ap1")))),
+            Optional.empty());
 
     @Test
     void partsSurviveJson() {

@@ -167,11 +167,11 @@ public sealed interface JobMessage {
 
     /**
      * Asks for the part that would start on the receiver. The answer is {@link Described}. The receiver tests its
-     * tunnel to the node {@code peer}, which release 0.3 omits.
+     * tunnel to the node {@code peer}.
      */
     record Describe(Job job, String peer) implements JobMessage {}
 
-    /** The answer to {@link Describe}. Release 0.3 does not know {@link Part#inAllocation}. */
+    /** The answer to {@link Describe}. Release 0.4 requires {@code knowsAllocations} to be true. */
     record Described(Part part, boolean knowsAllocations) implements JobMessage {}
 
     /** Creates the network of a job's first part, for a caller on the sender. The answer is {@link Expected}. */

@@ -79,19 +79,14 @@ final class PartStarts implements PartLauncher {
     public JobTicket prepare(Job job, List<String> nodes, JobOwner owner) throws IOException {
         return ask(
                         nodes.getFirst(),
-                        new JobMessage.ExpectFirstPart(withParts(job, nodes, false), owner, context.self()),
+                        new JobMessage.ExpectFirstPart(withParts(job, nodes), owner, context.self()),
                         JobMessage.Expected.class)
                 .ticket();
     }
 
-    private Job withParts(Job job, List<String> nodes, boolean isInAllocation) throws IOException {
+    private Job withParts(Job job, List<String> nodes) throws IOException {
         List<JobMessage.Described> answers = onAll(
                 nodes, i -> new JobMessage.Describe(job, nodes.get(Math.max(0, i - 1))), JobMessage.Described.class);
-        for (JobMessage.Described answer : answers) {
-            if (isInAllocation && !answer.knowsAllocations()) {
-                throw new IOException(answer.part().name() + " runs an earlier release of Fulcrum");
-            }
-        }
         List<Part> parts = answers.stream().map(JobMessage.Described::part).toList();
         if (parts.stream().map(Part::address).distinct().count() < parts.size()
                 || parts.stream().map(Part::hostName).distinct().count() < parts.size()) {
@@ -109,8 +104,7 @@ final class PartStarts implements PartLauncher {
             Function<Job, List<String>> variables)
             throws IOException {
         Job job = planned.asFirstPart(
-                planned.command(),
-                allocation.apply(withParts(planned, nodes, true).parts()));
+                planned.command(), allocation.apply(withParts(planned, nodes).parts()));
         String secret = newSecret();
         PartNetwork network = create(job, owner);
         int unusedPid = startProcess("script", network, owner, variablesOf(job, secret, variables.apply(job)));

@@ -26,9 +26,4 @@ public record DrainSteps(String node, List<Decision> steps, List<StayingProcess>
      * @param why the reason, as text for people
      */
     public record StayingProcess(String process, String why) {}
-
-    /** Returns whether no running process is left on the node after all steps. */
-    public boolean leavesNodeEmpty() {
-        return staying.isEmpty();
-    }
 }

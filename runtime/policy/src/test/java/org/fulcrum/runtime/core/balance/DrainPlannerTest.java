@@ -31,7 +31,7 @@ class DrainPlannerTest {
     @Test
     void drainSpreadsProcessesEvenlyAndEstimatesBytesAndTime() {
         DrainSteps plan = DrainPlanner.of(draining(6, idle("b", 4), idle("c", 4), idle("d", 4)), Parameters.DEFAULT);
-        assertTrue(plan.leavesNodeEmpty());
+        assertTrue(plan.staying().isEmpty());
         assertEquals(2_400_000_000L, plan.bytes());
         assertEquals(6.09, plan.seconds(), 0.01);
         assertEquals(

@@ -90,7 +90,7 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
      * @param token token for reconnecting, valid as long as the body lives; empty until the host has sent a token
      */
     public record ReattachAddress(String host, int port, String token) {
-        /** Returns whether the token does not name its issuer. Only hosts of release 0.0 issue such tokens. */
+        /** Returns whether the token does not name its issuer. */
         public boolean lacksIssuer() {
             return !token.isEmpty() && !token.contains("@");
         }

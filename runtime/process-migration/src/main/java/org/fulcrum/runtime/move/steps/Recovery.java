@@ -81,13 +81,9 @@ public final class Recovery {
     /**
      * Takes over all recorded processes in parallel, and waits for the result. Processes that have ended are deleted
      * from the journal.
-     *
-     * @throws IOException if a process waits on a host of release 0.0; no process is changed then
      */
     public void run() throws IOException {
-        List<Journal.Entry> entries = journal.read();
-        requireReachableHosts(entries);
-        takeOverAll(entries);
+        takeOverAll(journal.read());
     }
 
     /**
@@ -126,17 +122,6 @@ public final class Recovery {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** This release cannot talk to a host of release 0.0. A runtime of release 0.1 can still save the program. */
-    static void requireReachableHosts(List<Journal.Entry> entries) throws IOException {
-        for (Journal.Entry entry : entries) {
-            Journal.AwayLocation away = entry.away();
-            if (away != null && away.address().lacksIssuer() && exists(entry)) {
-                throw new IOException("process " + entry.pid() + " waits on " + away.node()
-                        + ", which runs release 0.0; start release 0.1 on this node with security=off within 5 min");
-            }
         }
     }
 
@@ -264,9 +249,7 @@ public final class Recovery {
         DeputyLoop loop = DeputyLoops.create(process, deputy, link, context, location.stage() == Stage.PARKING);
         ManagedProcess.Away away = new ManagedProcess.Away(deputy, loop, link, entry.image(), parked);
         link.setProtocol(host.protocol());
-        if (host.vdso().length > 0) {
-            link.setVdso(new VdsoImage(host.vdso()));
-        }
+        link.setVdso(new VdsoImage(host.vdso()));
         process.setAway(away);
         loop.start();
         if (host.frozen()) {
