@@ -13,6 +13,8 @@ source "${BASH_SOURCE[0]%/*}/../../packaging/xvfb.sh"
 if [ -n "${FULCRUM_TEST_DISPLAYS:-}" ]; then
   start_xvfb 3<&- 4>&- || { echo 'Xvfb did not start' && exit 1; }
 fi
+# By default, hwloc connects to all X servers of the machine. If another worker ends meanwhile, Xlib kills mpirun.
+export HWLOC_COMPONENTS=-gl
 
 # A command in the background would ignore these signals, and so would all programs under test.
 env --default-signal=INT,QUIT "$@" &
