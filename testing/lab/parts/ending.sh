@@ -56,6 +56,7 @@ all_have_ended() {
 sweep() {
   end_guard
   end_power_switch
+  thaw_slurm_groups
   ending_shown=$SECONDS
   until_deadline "$end_seconds" all_have_ended ||
     die 1 "these processes do not end: $( (saved_processes; marked) | xargs)"

@@ -140,6 +140,15 @@ make_slurm_groups() { # NODE
   done
 }
 
+# With cgroup v1, a job that Slurm has suspended is frozen, and even SIGKILL does not end a frozen process.
+thaw_slurm_groups() {
+  local node
+  for node in "$state"/*/; do
+    find "/sys/fs/cgroup/freezer/fulcrum-$lab-$(basename "$node")" -name freezer.state \
+      -exec sh -c 'echo THAWED >"$1"' sh {} \; 2>/dev/null || true
+  done
+}
+
 enter_slurm_groups() { # NODE PID
   local group
   for group in $(slurm_groups_of "$1"); do echo "$2" >"$group/cgroup.procs"; done
