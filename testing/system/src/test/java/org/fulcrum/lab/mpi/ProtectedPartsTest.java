@@ -383,10 +383,10 @@ class ProtectedPartsTest {
 
     @SecondTier
     @ParameterizedTest
-    @CsvSource({"OPEN_MPI_4, fulcrum mpirun --map-by node, n1", "MPICH, mpirun -ppn 1, n2"})
+    @CsvSource({"OPEN_MPI_4, fulcrum mpirun --map-by node, n1", "MPICH, fulcrum mpirun -ppn 1, n2"})
     void noMessageOfMpiIsLostOrRepeated(Mpi mpi, String command, String node) throws IOException {
         assumeTrue(mpi.isAvailable(), mpi + " requires micromamba");
-        String launcher = mpi == Mpi.MPICH ? command.replace("mpirun", mpi.command("mpirun")) : command;
+        String launcher = mpi == Mpi.MPICH ? "FULCRUM_MPIRUN=" + mpi.command("mpirun") + " " + command : command;
         try (PartsJob job =
                 new PartsJob(lab, "n3", OPTIONS, PartsJob.exchange(launcher + " -n 2", mpi.installIn(lab)))) {
             job.awaitText("err", "exchange:");

@@ -139,7 +139,8 @@ class SlurmAtDeskTest extends SlurmSite {
             release();
             console.read("#job-" + id, "PartitionDown");
             console.press("#screen-overview");
-            console.press("#attention-handover-" + id + " .attention-text");
+            console.see("#attention-handover-" + id + " .attention-text:has-details");
+            console.type("#attention-handover-" + id + " .attention-text", "SPACE");
             console.read("#attention-handover-" + id + " .attention-details", "PartitionDown");
             console.pictures("handover");
 
