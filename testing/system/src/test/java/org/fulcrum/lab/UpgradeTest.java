@@ -289,6 +289,7 @@ class UpgradeTest {
                             "env",
                             "-C",
                             directory.toString(),
+                            "HOME=/nonexistent", // otherwise, a remote bash fails to read root's .bashrc
                             "bash",
                             "-c",
                             "touch steps out; exec setsid -f fulcrum run " + options

@@ -124,6 +124,8 @@ class FullSlurmTest extends SlurmSite {
         try (BatchJob job = new BatchJob(lab, "--array 1-3%1", SCRIPT)) {
             try {
                 CompletableFuture<Lab.CommandResult> move = holdAt("SLURM_REQUEUED", job);
+                // If it stops during a requeue, Slurm 22.05 may never get the job's new index in accounting.
+                awaitOutput("PENDING", "n3", "sacct -nXP -o state -j " + job.id());
                 run("pid=$(cat /tmp/slurmctld.pid); kill $pid; while kill -0 $pid; do sleep 0.1; done 2>/dev/null");
                 // When a later job has run, the scheduler has considered the other tasks.
                 run("sleep 16; slurmctld -L " + lab.stateDirectory()
