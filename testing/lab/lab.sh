@@ -2,7 +2,7 @@
 # A virtual cluster on one machine. Each node has its own network, host name, mounts (/tmp, /dev/shm, /run/fulcrum),
 # process numbers and clock. The nodes can reach each other only through their network addresses.
 #
-#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--slurm[=RELEASE] [--no-accounting]] [--cpus F] [--memory MIB] [--swap MIB] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | off NODE | on NODE [--no-wait] | status [--json] | down
+#   lab.sh [--name LAB] up [--nodes N | --site SITE:N…] [--vm NODE]… [--debian] [--slurm[=RELEASE] [--no-accounting]] [--cpus F] [--memory MIB] [--swap MIB] [--link MBIT] [--automation LEVEL] [--config 'NODE: KEY=VALUE']… [--while PID] | exec NODE [--] CMD… | desk [--] CMD… | off NODE | on NODE [--no-wait] | status [--json] | down
 #
 # The namespaces exist as long as the processes that hold them. Nothing is mounted or linked outside of these
 # namespaces. When these holders are dead, only the control groups of nodes and guests, the file of --swap and the
@@ -117,7 +117,7 @@ TEXT
 }
 
 up() {
-  local nodes=3 number owner='' debian='' slurm='' release='' accounting=yes
+  local nodes=3 number owner='' debian='' slurm='' release='' accounting=yes link=''
   while [ $# -gt 0 ]; do
     case $1 in
       --nodes) nodes=${2:-} && shift 2 || usage 2 ;;
@@ -130,6 +130,7 @@ up() {
       --cpus) cpus=${2:-} && shift 2 || usage 2 ;;
       --memory) memory=${2:-} && shift 2 || usage 2 ;;
       --swap) swap=${2:-} && shift 2 || usage 2 ;;
+      --link) link=${2:-} && shift 2 || usage 2 ;;
       --automation) automation=${2:-} && shift 2 || usage 2 ;;
       --config) configs+=("${2:-}") && shift 2 || usage 2 ;;
       --while) owner=${2:-} && shift 2 || usage 2 ;;
@@ -151,6 +152,8 @@ up() {
   [[ $cpus =~ ^([0-9]+(\.[0-9]+)?)?$ ]] || die 2 "--cpus takes a number of processors, such as 0.5"
   [[ $memory =~ ^([1-9][0-9]*)?$ ]] || die 2 '--memory takes MiB'
   [[ $swap =~ ^([1-9][0-9]*)?$ ]] || die 2 '--swap takes MiB'
+  [[ $link =~ ^([1-9][0-9]*)?$ ]] || die 2 '--link takes Mbit/s'
+  [ -z "$link" ] || [ -z "${machines[*]}" ] || die 2 '--link cannot be combined with --vm'
   [[ $automation =~ ^(manual|partial|full)$ ]] || die 2 '--automation takes manual, partial or full'
   [[ $owner =~ ^([1-9][0-9]*)?$ ]] || die 2 '--while takes the pid of a process'
   [ -z "$debian" ] || [ -z "$cpus$memory${machines[*]}" ] || die 2 '--debian cannot be combined with --cpus, --memory or --vm'
@@ -165,6 +168,7 @@ up() {
   [ -z "$owner" ] || end_lab_with "$owner"
   name_nodes "$nodes"
   [ -z "$cpus$memory" ] || echo "$cpus:$memory" >"$state/limits"
+  [ -z "$link" ] || echo "$link" >"$state/link"
   [ -z "$swap" ] || add_swap
   if [ "${#machines[@]}" -gt 0 ]; then
     "$here/vm.sh" prepare >>"$state/lab.log" 2>&1 ||

@@ -27,6 +27,9 @@ connect_to_bridge() { # PID NAME NUMBER
     ip link add 'to-$2' type veth peer name eth0 address $(hardware_address "$3") netns $1
     ip link set 'to-$2' master br0 up"
   in_net "$1" sh -ec "ip addr add $(address "$3")/24 dev eth0; ip link set eth0 up; ip link set lo up"
+  if [ -e "$state/link" ]; then
+    in_net "$1" tc qdisc add dev eth0 root tbf rate "$(<"$state/link")mbit" burst 256k latency 50ms
+  fi
   if is_large; then neighbours | in_net "$1" ip -batch -; fi
 }
 
