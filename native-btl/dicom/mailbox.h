@@ -24,6 +24,7 @@
 #include <stdint.h>
 
 #include "dicom.h"
+#include "profile.h"
 #include "ring.h"
 
 #define DICOM_MAILBOX_MAGIC 0x584f424du /* "MBOX" */
@@ -61,11 +62,13 @@ struct dicom_slot {
 	_Atomic uint32_t holder;
 	_Atomic uint32_t offers; /* incremented for each new connection that the runtime offers to the owner */
 	_Atomic uint32_t retries; /* only in outgoing slots: the owner's vain attempts in a row to write all records */
-	uint32_t unused[7];
+	uint32_t unused;
+	struct dicom_traffic traffic; /* only in outgoing slots; independent of the other fields */
 };
 
 _Static_assert(sizeof(struct dicom_slot) == 128, "as documented");
 _Static_assert(offsetof(struct dicom_slot, holder) == 88, "as documented");
+_Static_assert(offsetof(struct dicom_slot, traffic) == 104, "as documented");
 
 struct dicom_mailbox_head {
 	uint32_t magic;
@@ -84,7 +87,9 @@ struct dicom_mailbox_head {
 	uint64_t unused_too[4];
 	_Atomic uint64_t pending[DICOM_SLOT_WORDS]; /* one bit per incoming slot whose ring may contain messages */
 	struct dicom_address owner;
-	uint64_t unused_either[38];
+	uint64_t unused_either[6];
+	struct dicom_profile profile;
+	uint64_t unused_last[17];
 	_Atomic uint64_t outgoing[DICOM_SLOT_WORDS]; /* one bit per outgoing slot whose ring may contain messages */
 };
 
@@ -94,6 +99,7 @@ _Static_assert(offsetof(struct dicom_mailbox_head, watched) == 84, "as documente
 _Static_assert(offsetof(struct dicom_mailbox_head, moves) == 92, "as documented");
 _Static_assert(offsetof(struct dicom_mailbox_head, pending) == 128, "as documented");
 _Static_assert(offsetof(struct dicom_mailbox_head, owner) == 640, "as documented");
+_Static_assert(offsetof(struct dicom_mailbox_head, profile) == 768, "as documented");
 _Static_assert(offsetof(struct dicom_mailbox_head, outgoing) == 1024, "as documented");
 
 /* Offsets in the file, in bytes. Each ring begins at its own memory page, so that unused rings use no memory. */

@@ -32,7 +32,7 @@ $(DIRECTORY)/mca_%.so: %.c Makefile | $(DIRECTORY)
 # btl_dicom uses lists of OPAL, which need a compare-and-swap of 16 bytes.
 DICOM := $(wildcard ../dicom/*.c)
 $(DIRECTORY)/mca_btl_dicom.so: btl_dicom_component.c btl_dicom_module.c btl_dicom_put.c btl_dicom_rdma.c btl_dicom_rest.c \
-		btl_dicom.h mpi_version.h $(DICOM) \
+		btl_dicom_profile.c btl_dicom.h mpi_version.h $(DICOM) \
 		$(wildcard ../dicom/*.h) Makefile | $(DIRECTORY)
 	$(CC) $(ALL_CFLAGS) -mcx16 -o $@ $(filter %.c,$^) $(LIBRARIES)
 

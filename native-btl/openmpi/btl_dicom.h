@@ -13,6 +13,7 @@
 #include "opal/util/proc.h"
 
 #include "../dicom/dicom.h"
+#include "../dicom/profile.h"
 
 /* A rank to which this rank can send messages. */
 struct mca_btl_base_endpoint_t {
@@ -21,6 +22,7 @@ struct mca_btl_base_endpoint_t {
 	opal_proc_t *proc;
 	struct dicom_address address;
 	struct dicom_peer *peer;
+	struct dicom_traffic *traffic; /* NULL before the first message */
 	opal_list_t pending; /* fragments that wait for free space, in their order */
 	bool waits;	     /* true if this endpoint is in the list of waiting endpoints */
 	bool ended;	     /* true if nothing can be sent to this rank any more */
@@ -47,6 +49,7 @@ typedef struct fragment fragment_t;
 struct btl_dicom {
 	mca_btl_base_module_t super;
 	struct dicom *dicom;
+	struct dicom_profile *profile;
 	opal_mutex_t lock;	/* protects the library and all fields below */
 	opal_free_list_t fragments;
 	struct mca_btl_base_endpoint_t *endpoints;
@@ -115,14 +118,26 @@ int btl_dicom_continue_puts(void);
 /* Copies a part of large data to its destination. Returns false if this memory was not lent. */
 bool btl_dicom_place(const void *message, size_t bytes);
 
+/* Tells the runtime which rank of which job this process is. */
+void btl_dicom_publish_rank(const struct dicom_address *job, uint32_t rank, uint32_t size);
+
+/* Counts a message to another rank. The caller must have the lock. */
+void btl_dicom_count_message(struct mca_btl_base_endpoint_t *endpoint, size_t bytes);
+
+/* Number of polls without work after which the CPU time shows whether the rank has computed between them. */
+#define BTL_DICOM_POLLS_PER_SERIES 64
+
+/*
+ * Counts a call of the progress function. Returns true at the end of a series of polls without work, and sets
+ * series_nanos to their CPU time. Only one thread at a time may call this function and the next two.
+ */
+bool btl_dicom_count_poll(bool found_work, bool is_sending, int64_t *series_nanos);
+
 /* Reports that the progress function has found work. */
 void btl_dicom_was_busy(void);
 
-/*
- * Reports that the progress function has found no work. Returns true if this rank only waits for messages. Only one
- * thread at a time may call this function and btl_dicom_was_busy.
- */
-bool btl_dicom_may_sleep(void);
+/* Reports a series of polls without work. Returns true if this rank only waits for messages. */
+bool btl_dicom_may_sleep(int64_t series_nanos);
 
 /* Sleeps until a message arrives, at most 1 ms. */
 void btl_dicom_sleep(void);

@@ -15,6 +15,7 @@
 #include "opal/util/output.h"
 #include "opal/util/proc.h"
 
+#include "../dicom/inside.h"
 #include "mpi_version.h"
 
 /* Number of progress calls between two checks of data that is on its way to ranks on other nodes. */
@@ -107,6 +108,7 @@ static mca_btl_base_module_t **initialise(int *count, bool progress_threads, boo
 			opal_output(0, "btl:dicom: cannot create the mailbox: %s", strerror(errno));
 		return NULL;
 	}
+	btl_dicom.profile = &dicom_own(btl_dicom.dicom)->mailbox.head->profile;
 	dicom_hold_connections(btl_dicom.dicom, mca_btl_dicom_component.express);
 	btl_dicom.super.btl_component = &mca_btl_dicom_component.super;
 	modules = malloc(sizeof(*modules));
@@ -157,6 +159,8 @@ static int progress(void)
 	static atomic_flag turn = ATOMIC_FLAG_INIT;
 	static unsigned int calls;
 	static bool to_write;
+	bool is_sending, series_has_ended;
+	int64_t series_nanos = 0;
 	int done;
 
 	if (btl_dicom.dicom == NULL || atomic_flag_test_and_set_explicit(&turn, memory_order_acquire))
@@ -171,10 +175,11 @@ static int progress(void)
 		to_write = btl_dicom_push();
 	done += btl_dicom_send_pending();
 	done += btl_dicom_continue_puts();
+	is_sending = to_write || !opal_list_is_empty(&btl_dicom.waiting) || !opal_list_is_empty(&btl_dicom.transfers);
+	series_has_ended = btl_dicom_count_poll(done > 0, is_sending, &series_nanos);
 	if (done > 0 || to_write)
 		btl_dicom_was_busy();
-	else if (mca_btl_dicom_component.rests && btl_dicom_may_sleep() && opal_list_is_empty(&btl_dicom.waiting) &&
-		 opal_list_is_empty(&btl_dicom.transfers))
+	else if (mca_btl_dicom_component.rests && series_has_ended && btl_dicom_may_sleep(series_nanos) && !is_sending)
 		btl_dicom_sleep();
 	atomic_flag_clear_explicit(&turn, memory_order_release);
 	return done;

@@ -26,6 +26,7 @@ OBJ_CLASS_INSTANCE(fragment_t, mca_btl_base_descriptor_t, make_fragment, NULL);
 static void make_endpoint(struct mca_btl_base_endpoint_t *e)
 {
 	e->peer = NULL;
+	e->traffic = NULL;
 	e->waits = false;
 	e->ended = false;
 	OBJ_CONSTRUCT(&e->pending, opal_list_t);
@@ -44,14 +45,14 @@ OBJ_CLASS_INSTANCE(mca_btl_base_endpoint_t, opal_list_item_t, make_endpoint, end
  * Reads the address that a rank has published. Returns false if the rank has no mailbox, for example because it runs
  * without Fulcrum.
  */
-static bool read_address(const opal_proc_t *proc, struct dicom_address *address)
+static bool read_address(const opal_process_name_t *name, struct dicom_address *address)
 {
 	struct btl_dicom_modex *modex = NULL;
 	size_t bytes = 0;
 	bool is_valid;
 	int rc;
 
-	OPAL_MODEX_RECV(rc, &btl_dicom.super.btl_component->btl_version, &proc->proc_name, (void **)&modex, &bytes);
+	OPAL_MODEX_RECV(rc, &btl_dicom.super.btl_component->btl_version, name, (void **)&modex, &bytes);
 	is_valid = rc == OPAL_SUCCESS && bytes == sizeof(*modex) && modex->version == BTL_DICOM_MODEX_VERSION;
 	if (is_valid)
 		*address = modex->address;
@@ -65,7 +66,7 @@ static struct mca_btl_base_endpoint_t *endpoint_of(opal_proc_t *proc)
 	struct dicom_address address;
 	struct dicom_peer *peer;
 
-	if (!read_address(proc, &address))
+	if (!read_address(&proc->proc_name, &address))
 		return NULL;
 	OPAL_THREAD_LOCK(&btl_dicom.lock);
 	peer = dicom_connect(btl_dicom.dicom, &address);
@@ -86,10 +87,23 @@ static struct mca_btl_base_endpoint_t *endpoint_of(opal_proc_t *proc)
 	return e;
 }
 
+/* The address of rank 0 identifies the job. It is known only after the ranks have exchanged their addresses. */
+static void publish_rank(void)
+{
+	opal_process_name_t first = {.jobid = OPAL_PROC_MY_NAME.jobid, .vpid = 0};
+	struct dicom_address job = *dicom_self(btl_dicom.dicom);
+	static bool has_tried;
+
+	if (!has_tried && (OPAL_PROC_MY_NAME.vpid == 0 || read_address(&first, &job)))
+		btl_dicom_publish_rank(&job, OPAL_PROC_MY_NAME.vpid, job_size());
+	has_tried = true;
+}
+
 static int add_procs(mca_btl_base_module_t *btl, size_t count, opal_proc_t **procs,
 		     struct mca_btl_base_endpoint_t **endpoints, opal_bitmap_t *reachable)
 {
 	(void)btl;
+	publish_rank();
 	for (size_t i = 0; i < count; i++) {
 		endpoints[i] = NULL;
 		if (opal_compare_proc(procs[i]->proc_name, OPAL_PROC_MY_NAME) == 0)
@@ -210,6 +224,8 @@ static int send_fragment(mca_btl_base_module_t *btl, struct mca_btl_base_endpoin
 	f->tag = tag;
 	f->endpoint = endpoint;
 	OPAL_THREAD_LOCK(&btl_dicom.lock);
+	btl_dicom_count_message(endpoint,
+				f->segments[0].seg_len + (descriptor->des_segment_count > 1 ? f->segments[1].seg_len : 0));
 	if (opal_list_is_empty(&endpoint->pending))
 		done = btl_dicom_send_fragment(f);
 	error = errno;
@@ -241,6 +257,8 @@ static int send_immediately(mca_btl_base_module_t *btl, struct mca_btl_base_endp
 	if (opal_list_is_empty(&endpoint->pending) && !endpoint->ended)
 		done = btl_dicom_send_directly(endpoint->peer, convertor, header, header_size, payload_size, tag);
 	error = errno;
+	if (done == BTL_DICOM_SENT)
+		btl_dicom_count_message(endpoint, header_size + payload_size);
 	OPAL_THREAD_UNLOCK(&btl_dicom.lock);
 	if (done == BTL_DICOM_SENT)
 		return OPAL_SUCCESS;

@@ -171,6 +171,7 @@ int btl_dicom_start_put(mca_btl_base_module_t *btl, struct mca_btl_base_endpoint
 	t->handle = local_handle;
 	t->result = OPAL_SUCCESS;
 	OPAL_THREAD_LOCK(&btl_dicom.lock);
+	btl_dicom_count_message(endpoint, size);
 	opal_list_append(&btl_dicom.transfers, &t->super);
 	OPAL_THREAD_UNLOCK(&btl_dicom.lock);
 	btl_dicom_continue_puts();

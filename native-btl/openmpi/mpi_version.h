@@ -5,6 +5,7 @@
 #include "opal_config.h"
 
 #include "opal/mca/btl/btl.h"
+#include "opal/util/proc.h"
 
 #if BTL_VERSION >= 330
 
@@ -13,6 +14,11 @@
 
 #define MODEX_FOR_ALL PMIX_GLOBAL
 #define NO_FAULT_TOLERANCE_EVENT
+
+static inline uint32_t job_size(void)
+{
+	return opal_process_info.num_procs;
+}
 
 static inline void give_to_layer_above(mca_btl_base_module_t *btl, const mca_btl_active_message_callback_t *callback,
 				       mca_btl_base_tag_t tag, mca_btl_base_segment_t *segment)
@@ -29,6 +35,17 @@ static inline void give_to_layer_above(mca_btl_base_module_t *btl, const mca_btl
 #include "opal/threads/mutex.h"
 
 #define MODEX_FOR_ALL OPAL_PMIX_GLOBAL
+
+/* Returns 0 if the number of ranks is unknown. */
+static inline uint32_t job_size(void)
+{
+	opal_process_name_t all = {.jobid = OPAL_PROC_MY_NAME.jobid, .vpid = OPAL_VPID_WILDCARD};
+	uint32_t size = 0, *result = &size;
+	int rc;
+
+	OPAL_MODEX_RECV_VALUE(rc, OPAL_PMIX_JOB_SIZE, &all, &result, OPAL_UINT32);
+	return rc == OPAL_SUCCESS ? size : 0;
+}
 
 /* Handles checkpoint events by doing nothing. Open MPI 4.1 requires this function in each module. */
 static inline int no_event(int state)

@@ -63,6 +63,7 @@ class ArchitectureTest {
                     "java.math..",
                     "org.jspecify..",
                     RUNTIME + "core..",
+                    RUNTIME + "api.mpi",
                     RUNTIME + "api.unit",
                     RUNTIME + "input")
             .because("core does no I/O, so the simulator can repeat its decisions exactly from a seed");

@@ -28,6 +28,7 @@ import org.fulcrum.postal.ring.RingMemory;
  *   92  u32  moves: incremented each time the owner comes to another node
  *  128  512 bytes  pending: one bit per incoming slot whose ring may contain messages
  *  640   80 bytes  address of the owner
+ *  768  120 bytes  counters of an MPI rank
  * 1024  512 bytes  outgoing: one bit per outgoing slot whose ring may contain messages
  * 4096  incoming slots, then outgoing slots, then the rings of both
  * </pre>
@@ -52,7 +53,7 @@ public final class MailboxMemory {
     private static final long OWNER_AT = 640;
     private static final long PENDING_OUTGOING_AT = 1024;
     private static final long INCOMING_AT = 4096;
-    private static final long OUTGOING_AT = INCOMING_AT + SLOTS * Slots.SLOT_BYTES;
+    static final long OUTGOING_AT = INCOMING_AT + SLOTS * Slots.SLOT_BYTES;
     private static final long RINGS_AT = OUTGOING_AT + SLOTS * Slots.SLOT_BYTES;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle WORD = INT.varHandle();

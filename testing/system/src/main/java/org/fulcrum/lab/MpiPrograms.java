@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * Open MPI programs that check their own results. {@code exchange} sends messages in all ways that MPI offers, and
  * checks each message. {@code corners} tests other things that MPI jobs do. {@code pingpong} measures latency and
- * bandwidth. {@code round_trips} measures the longest wait for an answer.
+ * bandwidth. {@code round_trips} measures the longest wait for an answer. The ranks of {@code solver} have uneven work.
  *
  * <p>{@code ep}, {@code cg} and {@code mg} compute with few, with frequent and with large messages. Each program ends
  * with status 0 only if all its results were correct. The same directory contains input files for Debian's {@code hpcc}
@@ -42,6 +42,7 @@ public final class MpiPrograms {
             "pingpong.c",
             "round_trips.c",
             "corners.c",
+            "solver.c",
             "ep.c",
             "kernel.f90",
             "cg.f90",

@@ -190,9 +190,14 @@ public final class Placement implements AutoCloseable {
                 yield false;
             }
             case READY ->
-                !endsSoon(program)
-                        && (settled || !program.isPostponed())
-                        && place(program, assumedProcess(home.orElseThrow()));
+                switch (RankStart.of(program, engine, inputs.parameters().get())) {
+                    case TOO_EARLY -> false;
+                    case FOR_PLANNER -> true;
+                    case LIKE_ANY_PROGRAM ->
+                        !endsSoon(program)
+                                && (settled || !program.isPostponed())
+                                && place(program, assumedProcess(home.orElseThrow()));
+                };
             case DONE -> true;
         };
     }

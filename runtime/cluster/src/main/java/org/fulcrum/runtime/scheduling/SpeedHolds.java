@@ -8,7 +8,9 @@ import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.Situation;
 
-/** Keeps the processes that a person has placed out of the migrations for speed, and only out of those. */
+/**
+ * Keeps the processes that a person or an MPI planner places out of the migrations for speed, and only out of those.
+ */
 final class SpeedHolds {
     private SpeedHolds() {}
 

@@ -146,7 +146,7 @@ public final class Steering {
                     .filter(k -> !excluded.contains(k.node().name()))
                     .toList();
             List<Decision> decisions =
-                    SpeedHolds.decide(situation(candidates, rules), current, inputs.estimates()::hasSpeedHold);
+                    SpeedHolds.decide(situation(candidates, rules), current, inputs.estimates()::isHeldOrPlanned);
             best = decisions.stream()
                     .filter(d -> !inputs.estimates().refused(d.process(), d.to()))
                     .toList();

@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.fulcrum.postal.mailbox.Address;
+import org.fulcrum.postal.mailbox.RankCounters;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -30,12 +33,15 @@ import org.fulcrum.runtime.core.balance.SentProcesses;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.input.InvalidLineException;
 import org.fulcrum.runtime.linux.proc.ProcFs;
+import org.fulcrum.runtime.mailbox.RankReading;
 import org.fulcrum.runtime.move.AllWelcome;
 import org.fulcrum.runtime.move.ScriptedEngine;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Places real programs of node n1, which has one core. No program really moves. */
 class PlacementTest {
@@ -192,6 +198,21 @@ class PlacementTest {
 
     private List<String> targets() {
         return orders.stream().map(OrderedMove::to).sorted().toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 1", "1000000000, 0"})
+    void onlyARankWithMuchTrafficIsLeftToItsPlanner(long sentBytes, int moves) throws Exception {
+        parameters = policy("full");
+        setReport("n1", 3);
+        setReport("n2", 0);
+        ProcessKey key = start(BUSY_LOOP);
+        var traffic = Map.of(1, new RankCounters.Traffic(10, sentBytes));
+        engine.setRank(new RankReading(key, 0, new RankCounters(new Address("n1", 7, 9), 0, 2, 0, 0, 0, traffic)));
+        Await.until(key + " has started", () -> PendingPlacement.totalMillis(key) > 300);
+        placement.descendantManaged(key);
+        decideWhileComputing(key);
+        assertEquals(moves, orders.size());
     }
 
     /** This test uses the thread of the placement. The other tests take its steps themselves. */

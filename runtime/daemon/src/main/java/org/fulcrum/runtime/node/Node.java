@@ -56,6 +56,7 @@ import org.fulcrum.runtime.scheduling.HomeReturns;
 import org.fulcrum.runtime.scheduling.JobHosts;
 import org.fulcrum.runtime.scheduling.JobSteering;
 import org.fulcrum.runtime.scheduling.MoveOrders;
+import org.fulcrum.runtime.scheduling.MpiBalancing;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PeerEstimates;
@@ -252,6 +253,7 @@ public final class Node implements AutoCloseable {
                     membership.partnerSites(),
                     peerEstimates);
             Steering steering = new Steering(inputs, sender, Node::nowMillis, decisionLog.map(h -> h));
+            MpiBalancing mpi = new MpiBalancing(inputs, engine, moves, requests::senderOf, Node::nowMillis);
             SiteDetachment siteDetachment = new SiteDetachment(inputs, moves, Node::nowMillis);
             NodeDrain nodeDrain = new NodeDrain(
                     inputs, engine, sender, new AvailabilityFile(config.stateDirectory()), membership::reportUrgently);
@@ -271,6 +273,7 @@ public final class Node implements AutoCloseable {
                     new JobAdmission(config.name(), jobRules, opened.jobTickets()),
                     forbiddenNodes,
                     slurm,
+                    mpi,
                     membership::reportNow);
             NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation, config.timeouts());
             engine.onEndedMove(archive::moveEnded);
@@ -327,6 +330,7 @@ public final class Node implements AutoCloseable {
                         siteDetachment.orderMovesHome(report);
                         fileSurvey.update(report);
                         scriptWatch.update(report);
+                        mpi.update(report);
                         steering.runRound(report);
                         jobSteering.update(report);
                         archive.ownReportChanged(report);

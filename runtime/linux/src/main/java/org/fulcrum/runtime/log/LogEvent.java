@@ -29,6 +29,7 @@ public final class LogEvent {
     public static final Marker MEMBER_DUPLICATE = MarkerFactory.getMarker("member.duplicate");
     public static final Marker GROUP_CHANGED = MarkerFactory.getMarker("group.changed");
     public static final Marker MOVE_DECIDED = MarkerFactory.getMarker("move.decided");
+    public static final Marker MPI_PLAN_CHECKED = MarkerFactory.getMarker("mpi.plan-checked");
     public static final Marker MOVE_DONE = MarkerFactory.getMarker("move.done");
     public static final Marker MOVE_FAILED = MarkerFactory.getMarker("move.failed");
     public static final Marker METRICS_FAILED = MarkerFactory.getMarker("metrics.failed");

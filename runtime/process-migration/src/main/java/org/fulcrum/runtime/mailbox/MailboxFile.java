@@ -7,8 +7,12 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_NOFOLLOW;
 import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
+import org.fulcrum.postal.mailbox.RankCounters;
 import org.fulcrum.runtime.abi.Errno;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -42,6 +46,16 @@ public record MailboxFile(Path path, boolean own, int uid, int gid) {
     static PinnedFile open(Path file) {
         try (PinnedFile directory = directoryOf(file)) {
             return directory.openOwnersFile(FileCalls.name(bytesOf(file)));
+        }
+    }
+
+    /** Returns the counters in a mailbox; empty if its owner is no MPI rank, or has just left. */
+    static Optional<RankCounters> readCounters(Path file) {
+        try (PinnedFile opened = open(file);
+                FileChannel channel = opened.channel(file.toString())) {
+            return RankCounters.read(channel);
+        } catch (IOException gone) {
+            return Optional.empty();
         }
     }
 

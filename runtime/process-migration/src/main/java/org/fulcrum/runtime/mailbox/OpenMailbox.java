@@ -42,6 +42,14 @@ final class OpenMailbox implements AutoCloseable {
         thread = Thread.ofPlatform().daemon().name("mail of " + memory.owner()).start(this::watchDepartures);
     }
 
+    Address owner() {
+        return memory.owner();
+    }
+
+    int uid() {
+        return uid;
+    }
+
     boolean isSealed() {
         return memory.isSealed();
     }

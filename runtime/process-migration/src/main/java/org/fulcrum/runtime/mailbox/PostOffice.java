@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,9 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.postal.mailbox.Address;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.sys.HostUsers;
 import org.fulcrum.runtime.log.LogEvent;
@@ -176,6 +179,24 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         return open.values().stream()
                 .flatMap(mailbox -> mailbox.lanes().stream())
                 .toList();
+    }
+
+    /** Reads the counters of the wanted processes, as far as they are MPI ranks that run on this node. */
+    public List<RankReading> ranks(Predicate<ProcessKey> isWanted) {
+        Map<Path, OpenMailbox> files;
+        synchronized (this) {
+            files = Map.copyOf(open);
+        }
+        List<RankReading> ranks = new ArrayList<>();
+        files.forEach((file, mailbox) -> {
+            ProcessKey key =
+                    new ProcessKey(mailbox.owner().home(), mailbox.owner().pid());
+            if (isWanted.test(key) && !isOfMovedJob(mailbox.owner())) {
+                int uid = mailboxes.users().accountOf(mailbox.uid()).uid();
+                MailboxFile.readCounters(file).ifPresent(counters -> ranks.add(new RankReading(key, uid, counters)));
+            }
+        });
+        return ranks;
     }
 
     /** Returns true if the owner's mailbox is open on this node. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
@@ -22,6 +23,7 @@ import org.fulcrum.runtime.guest.pending.CallTotals;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.mailbox.RankReading;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.platform.FileIdentity;
@@ -73,6 +75,9 @@ public interface Engine {
 
     /** Returns how messages to and from the processes on this node travel now, one lane per sender and receiver. */
     List<MailLane> mailLanes();
+
+    /** Reads the counters of the wanted processes, as far as they are MPI ranks that run on this node. */
+    List<RankReading> ranks(Predicate<ProcessKey> isWanted);
 
     /**
      * Changes the terms of a process whose home is this node, and saves them.

@@ -10,6 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
@@ -39,6 +40,7 @@ import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
 import org.fulcrum.runtime.mailbox.Mailboxes;
 import org.fulcrum.runtime.mailbox.PostOffice;
+import org.fulcrum.runtime.mailbox.RankReading;
 import org.fulcrum.runtime.move.process.HostEvents;
 import org.fulcrum.runtime.move.process.Journal;
 import org.fulcrum.runtime.move.process.ManagedProcess;
@@ -202,6 +204,11 @@ public final class NodeEngine<J extends JobEngine> implements Engine {
     @Override
     public List<MailLane> mailLanes() {
         return postOffice.lanes();
+    }
+
+    @Override
+    public List<RankReading> ranks(Predicate<ProcessKey> isWanted) {
+        return postOffice.ranks(isWanted);
     }
 
     @Override

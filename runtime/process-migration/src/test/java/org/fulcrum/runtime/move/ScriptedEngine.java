@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.Activity;
@@ -28,6 +29,7 @@ import org.fulcrum.runtime.guest.GuestRestraint;
 import org.fulcrum.runtime.mailbox.MailLane;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
 import org.fulcrum.runtime.mailbox.MailboxQuery;
+import org.fulcrum.runtime.mailbox.RankReading;
 import org.fulcrum.runtime.move.process.ProcessStatus;
 import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Reservation;
@@ -37,6 +39,7 @@ import org.fulcrum.runtime.platform.SiteUser;
 
 /** An engine for tests. It stores processes and sends requests to its peers like a real engine, but moves nothing. */
 public final class ScriptedEngine implements Engine {
+    private final Map<ProcessKey, RankReading> ranks = new ConcurrentHashMap<>();
     /** Pids of the processes that have more rights than their users. */
     public final Set<Integer> privileged = ConcurrentHashMap.newKeySet();
 
@@ -123,6 +126,18 @@ public final class ScriptedEngine implements Engine {
     @Override
     public List<MailLane> mailLanes() {
         return List.of();
+    }
+
+    /** Makes a process an MPI rank, or replaces its counters. */
+    public void setRank(RankReading rank) {
+        ranks.put(rank.process(), rank);
+    }
+
+    @Override
+    public List<RankReading> ranks(Predicate<ProcessKey> isWanted) {
+        return ranks.values().stream()
+                .filter(rank -> isWanted.test(rank.process()))
+                .toList();
     }
 
     @Override

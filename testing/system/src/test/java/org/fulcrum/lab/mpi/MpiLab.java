@@ -3,11 +3,17 @@ package org.fulcrum.lab.mpi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.LabNode;
@@ -49,6 +55,29 @@ public record MpiLab(Lab lab) {
      */
     public MpiJob startJob(List<String> nodes, String program, List<String> words) {
         return new MpiJob(lab, nodes, TIMEOUT, program, words);
+    }
+
+    /** Returns the name of a rank's process in commands. */
+    static String keyOf(JsonObject rank) {
+        return rank.get("home").getAsString() + ":" + rank.get("pid").getAsString();
+    }
+
+    /** Waits until {@code explain --json} has figures about the job of a rank, and a wanted decision. */
+    JsonObject awaitStatus(String process, Predicate<String> isWantedDecision) {
+        AtomicReference<JsonObject> status = new AtomicReference<>(new JsonObject());
+        BooleanSupplier isWanted = () -> {
+            JsonElement answer = JsonParser.parseString(
+                    lab.fulcrum("n1", "explain", process, "--json").text());
+            if (!(answer instanceof JsonObject verdict) || !verdict.has("mpiJobs")) {
+                return false;
+            }
+            JsonObject job = verdict.getAsJsonArray("mpiJobs").get(0).getAsJsonObject();
+            status.set(job);
+            return !job.getAsJsonArray("ranks").isEmpty()
+                    && isWantedDecision.test(job.get("decision").getAsString());
+        };
+        Waits.until("the planner of " + process + " decides", TIMEOUT, isWanted, status::get);
+        return Objects.requireNonNull(status.get());
     }
 
     public void until(String what, BooleanSupplier condition) {

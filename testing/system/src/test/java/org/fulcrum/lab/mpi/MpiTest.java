@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.fulcrum.lab.Lab.CommandResult;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.MpiJob;
 import org.fulcrum.lab.SharedLab;
+import org.fulcrum.lab.Waits;
 import org.fulcrum.testing.SecondTier;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +109,28 @@ class MpiTest {
         job.moveRandomly(SEED, MOVES);
         assertTrue(job.totalMoves() >= MOVES, () -> job.moves().toString());
         MpiLab.assertFinishesCorrectly(job, 4);
+    }
+
+    @Test
+    void explainNamesTheSlowestRankAndMeasuresTheTraffic() {
+        MpiJob job = startJob("solver", "--host", "n1,n2", "-n", "2", mpi.path("solver"), "64", "1", "10");
+        String process = job.awaitRanks(2).stream()
+                .map(MpiLab::keyOf)
+                .filter(key -> key.startsWith("n2:")) // the planner is on n1
+                .findFirst()
+                .orElseThrow();
+
+        Waits.until(
+                "explain names rank 1",
+                Duration.ofMinutes(1),
+                () -> lab.fulcrum("n3", "explain", process).text().contains("Rank 1 on n2 is slowest"),
+                () -> lab.fulcrum("n3", "explain", process).text());
+        JsonObject status = mpi.awaitStatus(process, any -> true);
+        JsonObject node = status.getAsJsonArray("nodes").get(0).getAsJsonObject();
+        assertTrue(node.get("linkBytesPerSecond").getAsDouble() > 0, status::toString);
+
+        job.requestEnd();
+        assertTrue(job.end().requireSuccess().contains(" errors=0"));
     }
 
     @SecondTier

@@ -7,6 +7,9 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.mpi.MpiJobId;
+import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.mpi.RankSample;
 
 /**
  * A request that one node checks, carries out and audits.
@@ -19,9 +22,11 @@ public sealed interface NodeRequest<R> extends Request<R>
                 ProcessRequest,
                 NodeRequest.ChangeAvailability,
                 NodeRequest.DismissLoss,
+                NodeRequest.ExplainMpiJobs,
                 NodeRequest.ListPartners,
                 NodeRequest.PlanDrain,
                 NodeRequest.PlanForbid,
+                NodeRequest.ReportRanks,
                 NodeRequest.ShowAccess,
                 NodeRequest.ShowKeys {
     /** Cordons, drains or opens the node. */
@@ -41,6 +46,12 @@ public sealed interface NodeRequest<R> extends Request<R>
 
     /** Returns whose guests the node accepts. With {@code ofOtherSites}, it asks the nodes of other sites instead. */
     record ListPartners(boolean ofOtherSites) implements NodeRequest<List<NodePartners>> {}
+
+    /** Gives measurements to the planner of an MPI job. Returns whether the planner places the job's ranks. */
+    record ReportRanks(MpiJobId job, List<RankSample> samples) implements NodeRequest<Boolean> {}
+
+    /** Returns the MPI jobs that have one of these processes as a rank. The processes must run on the node. */
+    record ExplainMpiJobs(List<ProcessKey> processes) implements NodeRequest<List<MpiJobStatus>> {}
 
     /** Removes the death of a node from all snapshots. Between members, the answer is the stored loss. */
     record DismissLoss(String node) implements NodeRequest<NodeLoss> {}

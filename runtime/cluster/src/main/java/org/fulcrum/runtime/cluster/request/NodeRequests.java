@@ -12,6 +12,8 @@ import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.api.request.PolicyRequest;
+import org.fulcrum.runtime.api.request.Request;
+import org.fulcrum.runtime.api.request.RequestSender;
 import org.fulcrum.runtime.cluster.codec.WireCodec;
 import org.fulcrum.runtime.cluster.group.MemberDirectory;
 import org.fulcrum.runtime.cluster.group.NodeAddress;
@@ -93,6 +95,16 @@ public final class NodeRequests implements Peers, AutoCloseable {
                 questionFor(node, request),
                 ControlMessage.ResultAnswer.class,
                 answer -> request.cast(answer.value()));
+    }
+
+    /** Returns a sender for those requests of a caller that name their node. */
+    public RequestSender senderOf(Caller caller) {
+        return new RequestSender() {
+            @Override
+            public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
+                return NodeRequests.this.send(node.orElseThrow(), (NodeRequest<R>) request, caller);
+            }
+        };
     }
 
     /** Carries out a local step of an order that this node leads. Only the order gets an entry in the audit log. */

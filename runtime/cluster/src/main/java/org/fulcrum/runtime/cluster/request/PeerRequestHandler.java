@@ -12,6 +12,8 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.mailbox.MailboxLocation;
@@ -65,6 +67,12 @@ public interface PeerRequestHandler {
      * Returns the programs that this node has ended when a node was forbidden, or would end if it was forbidden now.
      */
     List<ProcessKey> programsEndedWith(String node);
+
+    /** Gives samples to the planner of an MPI job. Returns whether the planner places the job's ranks. */
+    boolean receiveRanks(NodeRequest.ReportRanks report);
+
+    /** Returns the MPI jobs that have one of these processes as a rank, on behalf of a user. */
+    List<MpiJobStatus> explainMpiJobs(List<ProcessKey> processes, Caller caller) throws OperatorException;
 
     /** Returns this node's latest report, with all its processes. */
     NodeReport ownReport() throws OperatorException;

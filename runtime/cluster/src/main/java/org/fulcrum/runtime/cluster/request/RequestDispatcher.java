@@ -194,6 +194,8 @@ final class RequestDispatcher {
             case NodeRequest.ChangeAvailability r -> handler.changeAvailability(r.order(), r.reason(), caller);
             case NodeRequest.PlanDrain _ -> handler.planDrain(caller);
             case NodeRequest.PlanForbid r -> handler.programsEndedWith(r.name());
+            case NodeRequest.ReportRanks r -> handler.receiveRanks(r);
+            case NodeRequest.ExplainMpiJobs r -> handler.explainMpiJobs(r.processes(), caller);
             case NodeRequest.ShowKeys _ -> credentials.fingerprint();
             case NodeRequest.ShowAccess _ ->
                 new Access(caller.name(), caller.role().word());

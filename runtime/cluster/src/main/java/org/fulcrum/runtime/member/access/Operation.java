@@ -69,6 +69,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case NodeRequest.ChangeAvailability r -> on(Action.of(r.order()), node, r.reason());
             case NodeRequest.PlanDrain _ -> on(Action.DRAIN_PLAN, node, "");
             case NodeRequest.PlanForbid r -> on(Action.KEY_PLAN, node, r.name());
+            case NodeRequest.ReportRanks _ -> on(Action.NODE_REQUEST, node, "samples of MPI ranks");
+            case NodeRequest.ExplainMpiJobs _ -> on(Action.EXPLAIN, node, "MPI job");
             case NodeRequest.ShowAccess _ -> on(Action.VIEW, node, "role");
             case NodeRequest.ListPartners _ -> on(Action.VIEW, node, "partners");
             case NodeRequest.ShowKeys _ -> on(Action.VIEW, node, "keys");

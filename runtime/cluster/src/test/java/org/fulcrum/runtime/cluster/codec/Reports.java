@@ -148,6 +148,7 @@ public final class Reports {
         private String command = "sh";
         private Residency residency = Residency.AT_HOME;
         private double demand;
+        private double cpuPercent;
         private double cpuSeconds;
         private int homecomings;
         private long aliveMillis;
@@ -176,6 +177,11 @@ public final class Reports {
 
         public HomeBuilder demand(double value) {
             demand = value;
+            return this;
+        }
+
+        public HomeBuilder cpuPercent(double value) {
+            cpuPercent = value;
             return this;
         }
 
@@ -214,7 +220,7 @@ public final class Reports {
                     residency,
                     0,
                     1,
-                    0,
+                    cpuPercent,
                     demand,
                     cpuSeconds,
                     0,

@@ -9,9 +9,13 @@ import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.NodeAvailability;
+import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.SiteOrder;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.mpi.MpiJobId;
+import org.fulcrum.runtime.api.mpi.RankSample;
+import org.fulcrum.runtime.api.mpi.RankTimes;
 import org.fulcrum.runtime.api.reboot.RebootOrder;
 import org.fulcrum.runtime.api.request.DrainOptions;
 import org.fulcrum.runtime.api.request.JobAction;
@@ -105,6 +109,21 @@ public final class RequestSamples {
     public static List<Request<?>> all() {
         List<Request<?>> all = new ArrayList<>(ofRelease04());
         all.addAll(List.of(
+                new NodeRequest.ReportRanks(
+                        new MpiJobId("n1:7:9", 1000, 4),
+                        List.of(new RankSample(
+                                1,
+                                "n1:8",
+                                "n2",
+                                new RankTimes(0.5, 0.25, 0.125, 0),
+                                100,
+                                List.of(new RankSample.Peer(3, 50, 4096)),
+                                1,
+                                2048,
+                                3,
+                                0.5,
+                                "it is moving"))),
+                new NodeRequest.ExplainMpiJobs(List.of(new ProcessKey("n1", 8))),
                 new Query.Events(Instant.ofEpochSecond(5)),
                 new Query.NodeSamples("n2"),
                 new Query.ClusterSamples(),

@@ -66,11 +66,15 @@ public record DryRun(Verb verb, LocalClient node, @Nullable String to, boolean n
         }
         JsonObject verdict = answer.getAsJsonObject("verdict");
         boolean possible = verdict.get("possible").getAsBoolean();
+        MpiExplanation mpi = to == null ? MpiExplanation.of(node, process, job) : new MpiExplanation(List.of());
         if (verb.json()) {
+            mpi.addTo(verdict);
             verb.print(verdict);
         } else {
             verb.out().print(prefix);
             printVerdict(verdict, possible);
+            mpi.lines().forEach(verb.out()::println);
+            verb.out().flush();
         }
         return possible
                 ? ExitStatus.DONE

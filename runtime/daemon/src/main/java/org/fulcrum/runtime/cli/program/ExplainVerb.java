@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
                 "Checks whether a job or a process can migrate. Shows the reasons, the memory to transfer, and the expected pause and duration.",
         footer = {
             "",
+            "Without a target, it also shows what limits an MPI job, and why its ranks migrate or not.",
             "The process does not change. Exit status: 0 the process can move; 1 it cannot; 3 only some can.",
             "",
             "Examples:",

@@ -120,7 +120,8 @@ public final class ProgramWords {
         return processes;
     }
 
-    static Stream<String> processesIn(JsonObject job) {
+    /** Returns the processes of a job in an answer, as {@code HOME:PID}. */
+    public static Stream<String> processesIn(JsonObject job) {
         return Tables.objects(job, "processes").stream()
                 .map(process -> Tables.text(job, "home") + ":" + Tables.text(process, "pid"));
     }

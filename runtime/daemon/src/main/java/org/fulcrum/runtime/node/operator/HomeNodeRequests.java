@@ -15,6 +15,8 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
 import org.fulcrum.runtime.cluster.request.PeerRequestHandler;
@@ -36,6 +38,7 @@ import org.fulcrum.runtime.remotestart.JobOwner;
 import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
+import org.fulcrum.runtime.scheduling.MpiBalancing;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.NodeViews;
 import org.fulcrum.runtime.security.Action;
@@ -59,6 +62,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     private final JobAdmission jobAdmission;
     private final ForbiddenNodes forbiddenNodes;
     private final SlurmAdmission slurm;
+    private final MpiBalancing mpi;
     private final Runnable reportNow;
     private final ManualMoveHold manualMoves = new ManualMoveHold();
 
@@ -71,7 +75,9 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             JobAdmission jobAdmission,
             ForbiddenNodes forbiddenNodes,
             SlurmAdmission slurm,
+            MpiBalancing mpi,
             Runnable reportNow) {
+        this.mpi = mpi;
         this.slurm = slurm;
         this.forbiddenNodes = forbiddenNodes;
         this.reportNow = reportNow;
@@ -188,6 +194,16 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     @Override
     public List<ProcessKey> programsEndedWith(String node) {
         return forbiddenNodes.programsEndedWith(node);
+    }
+
+    @Override
+    public boolean receiveRanks(NodeRequest.ReportRanks report) {
+        return mpi.receive(report);
+    }
+
+    @Override
+    public List<MpiJobStatus> explainMpiJobs(List<ProcessKey> processes, Caller caller) throws OperatorException {
+        return mpi.explain(processes, caller);
     }
 
     @Override

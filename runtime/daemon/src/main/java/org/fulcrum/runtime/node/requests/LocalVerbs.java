@@ -77,6 +77,7 @@ public final class LocalVerbs implements VerbHandler {
             case "snapshot" -> snapshot(operator);
             case "lanes" -> lanes(user);
             case "explain" -> explain(operator, fields);
+            case "mpi-explain" -> MpiVerbs.explain(member, operator, fields);
             case "migrate" -> migrate(operator, fields, progress);
 
             case "terms" -> terms(operator, fields);

@@ -23,6 +23,8 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.request.Request;
+import org.fulcrum.runtime.api.request.RequestSender;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.Parameters;
@@ -38,6 +40,7 @@ import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
 import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.MoveOrders;
+import org.fulcrum.runtime.scheduling.MpiBalancing;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PeerEstimates;
@@ -74,6 +77,12 @@ class HomeNodeRequestsTest {
                 throw new AssertionError("this test plans no drain");
             }
         };
+        RequestSender unusedRequests = new RequestSender() {
+            @Override
+            public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
+                throw new AssertionError("this test has no MPI job");
+            }
+        };
         BalanceInputs inputs = new BalanceInputs(
                 "n1",
                 clusterState::rows,
@@ -108,6 +117,7 @@ class HomeNodeRequestsTest {
                         return Optional.empty();
                     }
                 },
+                new MpiBalancing(inputs, engine, unusedMoves, _ -> unusedRequests, () -> 0),
                 () -> reportedStates.add(nodeDrain.availability().state()));
         engine.homes.add(ScriptedEngine.process("n1", 100, OWNER.uid(), "n1", Optional.empty()));
         engine.movesMayEnd.complete(null);

@@ -10,7 +10,7 @@ c_compile = $(MPICC) $(CFLAGS) -std=gnu11 -Wall -Wextra -Werror -Wno-stringop-ov
 # Each program has its own directory for modules. Otherwise, two compilers could write kernel.mod at the same time.
 f_compile = $(MPIFC) $(FFLAGS) -std=f2008 -Wall -Wextra -Werror -J$(@D)/$(@F).modules
 
-all: $(addprefix $(OUT)/,exchange pingpong round_trips corners ep cg mg)
+all: $(addprefix $(OUT)/,exchange pingpong round_trips corners solver ep cg mg)
 
 $(OUT)/exchange: exchange.c $(wildcard traffic/*.c traffic/*.h) arguments.h clock.h random.h | $(OUT)
 	$(c_compile) -o $@ $(filter %.c,$^) -lm
@@ -22,6 +22,9 @@ $(OUT)/round_trips: round_trips.c arguments.h clock.h | $(OUT)
 	$(c_compile) -o $@ $<
 
 $(OUT)/corners: corners.c | $(OUT)
+	$(c_compile) -o $@ $<
+
+$(OUT)/solver: solver.c arguments.h | $(OUT)
 	$(c_compile) -o $@ $<
 
 $(OUT)/ep: ep.c arguments.h clock.h | $(OUT)

@@ -1,0 +1,43 @@
+package org.fulcrum.runtime.core.mpi;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Remembers the plans of a job that have not helped, so that the planner does not repeat them. */
+final class PlanBackoff {
+    private static final long AFTER_FAILURE_MILLIS = 600_000;
+    private static final long AFTER_REFUSAL_MILLIS = 10_000;
+
+    /** Each further failure multiplies the waiting time by 4, at most this often. */
+    private static final int MAX_STEPS = 5;
+
+    /** Factor by which a plan must promise more than a failed one, to be tried before the waiting time is over. */
+    private static final double HIGHER_PROMISE = 1.2;
+
+    private final Set<Integer> undonePlacements = new HashSet<>();
+    private int failures;
+    private double failedSpeedup;
+    private long untilMillis = Long.MIN_VALUE;
+
+    /** Stores that a plan has not helped. A plan of which a part was refused gets its next attempt soon. */
+    void failed(MpiPlan plan, boolean wasComplete, long nowMillis) {
+        long millis = wasComplete ? AFTER_FAILURE_MILLIS : AFTER_REFUSAL_MILLIS;
+        failedSpeedup = Math.max(plan.speedup(), nowMillis < untilMillis ? failedSpeedup : 0);
+        untilMillis = nowMillis + (millis << 2 * Math.min(MAX_STEPS, failures++));
+    }
+
+    void undone(List<String> placement) {
+        undonePlacements.add(placement.hashCode());
+    }
+
+    void helped() {
+        failures = Math.max(0, failures - 1);
+    }
+
+    boolean forbids(MpiPlan plan, List<String> placement, long nowMillis) {
+        return undonePlacements.contains(
+                        MpiPlan.apply(plan.migrations(), placement).hashCode())
+                || nowMillis < untilMillis && plan.speedup() < HIGHER_PROMISE * failedSpeedup;
+    }
+}
