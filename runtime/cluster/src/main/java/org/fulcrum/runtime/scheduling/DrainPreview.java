@@ -65,7 +65,7 @@ public final class DrainPreview {
         Map<String, Set<String>> failedTargets = new HashMap<>();
         Map<Question, CompletableFuture<Optional<Blocker>>> asked = new HashMap<>();
         for (int round = 1; ; round++) {
-            DrainSteps drain = targets.select(programs, 0, failedTargets);
+            DrainSteps drain = targets.select(programs, 0, failedTargets, Set.of());
             List<CompletableFuture<Optional<Blocker>>> answers = drain.steps().stream()
                     .map(step -> asked.computeIfAbsent(
                             new Question(step.process(), step.to()), question -> blocker(question, permits, deadline)))

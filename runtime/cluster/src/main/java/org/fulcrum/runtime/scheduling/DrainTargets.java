@@ -40,8 +40,13 @@ record DrainTargets(BalanceInputs inputs, Engine engine) {
      * Plans where programs would move now. Programs without a report are included with an assumed size.
      *
      * @param failedTargets nodes to which a program could not move, by the id of the program
+     * @param usedTargets the targets of the moves that this drain has already started
      */
-    DrainSteps select(List<ProcessKey> programs, int movesInProgress, Map<String, Set<String>> failedTargets) {
+    DrainSteps select(
+            List<ProcessKey> programs,
+            int movesInProgress,
+            Map<String, Set<String>> failedTargets,
+            Set<String> usedTargets) {
         List<MemberTable.Row<NodeReport>> members = inputs.rows().get();
         NodeReport own = NodeViews.reportOf(inputs.self(), members)
                 .orElseThrow(
@@ -60,7 +65,8 @@ record DrainTargets(BalanceInputs inputs, Engine engine) {
                         inputs.partnerSites().rules(attached),
                         0),
                 inputs.parameters().get(),
-                failedTargets);
+                failedTargets,
+                usedTargets);
     }
 
     /**

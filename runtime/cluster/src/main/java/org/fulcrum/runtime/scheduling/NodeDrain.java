@@ -74,6 +74,8 @@ public final class NodeDrain implements AutoCloseable {
     /** Nodes to which a program could not move, for example because of their processor or kernel; by program id. */
     private final Map<String, Set<String>> failedTargets = new HashMap<>();
 
+    private final Set<String> usedTargets = new HashSet<>();
+
     private final Thread thread = Thread.ofPlatform().daemon().name("drainage").unstarted(this::run);
     private volatile NodeAvailability availability;
     private volatile Optional<JobDrainOrder> jobOrder;
@@ -173,6 +175,7 @@ public final class NodeDrain implements AutoCloseable {
         jobOrder = jobs;
         drainStored = next.isDrainOrdered();
         failedTargets.clear();
+        usedTargets.clear();
         planned.clear();
         setAvailability(next);
         return next;
@@ -323,7 +326,7 @@ public final class NodeDrain implements AutoCloseable {
         if (due.isEmpty()) {
             return;
         }
-        DrainSteps drain = targets.select(due, movesInProgress(), failedTargets);
+        DrainSteps drain = targets.select(due, movesInProgress(), failedTargets, usedTargets);
         drain.staying().forEach(stay -> endAttempt(newAttempt(NodeViews.processKey(stay.process())), stay.why()));
         // Programs whose moves fail slowly must not keep the others from their turn.
         drain.steps().stream()
@@ -379,6 +382,7 @@ public final class NodeDrain implements AutoCloseable {
         ProcessKey key = NodeViews.processKey(step.process());
         Attempt attempt = newAttempt(key);
         attempt.target = step.to();
+        usedTargets.add(step.to());
         String why = stopping
                 ? step.cause().phrase()
                 : ReasonMarks.withPerson(step.cause().phrase(), availability.orderedBy());

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.core.balance;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,11 +19,14 @@ public final class DrainPlanner {
     private final DecisionRound round;
     private final Situation situation;
     private final Map<String, Set<String>> failedTargets;
+    private final Set<String> usedTargets;
     private final List<DrainSteps.StayingProcess> staying = new ArrayList<>();
 
     private double copySeconds;
 
-    private DrainPlanner(Situation situation, Parameters parameters, Map<String, Set<String>> failedTargets) {
+    private DrainPlanner(
+            Situation situation, Parameters parameters, Map<String, Set<String>> failedTargets, Set<String> earlier) {
+        usedTargets = new HashSet<>(earlier);
         this.situation = situation;
         this.failedTargets = failedTargets;
         round = new DecisionRound(situation, parameters);
@@ -33,7 +37,7 @@ public final class DrainPlanner {
      * and for moves in progress do not apply here.
      */
     public static DrainSteps of(Situation situation, Parameters parameters) {
-        return of(situation, parameters, Map.of());
+        return of(situation, parameters, Map.of(), Set.of());
     }
 
     /**
@@ -41,9 +45,11 @@ public final class DrainPlanner {
      * accepts the process.
      *
      * @param failedTargets nodes to which a process could not move, by the id of the process
+     * @param earlier the targets of the moves that this drain has already started
      */
-    public static DrainSteps of(Situation situation, Parameters parameters, Map<String, Set<String>> failedTargets) {
-        return new DrainPlanner(situation, parameters, failedTargets).plan();
+    public static DrainSteps of(
+            Situation situation, Parameters parameters, Map<String, Set<String>> failedTargets, Set<String> earlier) {
+        return new DrainPlanner(situation, parameters, failedTargets, earlier).plan();
     }
 
     private DrainSteps plan() {
@@ -70,7 +76,8 @@ public final class DrainPlanner {
                     process.id(), process.hasValidFigures() ? process.stayReason() : "its measurements are invalid"));
             return;
         }
-        String avoided = last && round.decisions.size() > 0 ? onlyTarget() : "";
+        String avoided =
+                last && usedTargets.size() == 1 ? usedTargets.iterator().next() : "";
         Optional<MoveCandidate> move = bestMove(process, avoided);
         if (move.isEmpty()) {
             staying.add(new DrainSteps.StayingProcess(
@@ -79,6 +86,7 @@ public final class DrainPlanner {
                             + ByteSize.of(process.bytes())));
             return;
         }
+        usedTargets.add(target(move.get()));
         copySeconds += move.get().copySeconds();
         round.addDecision(
                 move.get(),
@@ -88,12 +96,6 @@ public final class DrainPlanner {
 
     private static final String DEPUTY_STAYS =
             "this is its home node: its deputy stays here and makes its system calls";
-
-    /** Returns the target of all steps so far if there is only one target; otherwise an empty text. */
-    private String onlyTarget() {
-        String first = round.decisions.getFirst().to();
-        return round.decisions.stream().allMatch(d -> d.to().equals(first)) ? first : "";
-    }
 
     /** Returns the cheapest move. The node {@code avoided} comes after the others, and failed targets come last. */
     private Optional<MoveCandidate> bestMove(ProcessView process, String avoided) {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
@@ -75,5 +77,17 @@ class DrainPlannerTest {
         DrainSteps plan = DrainPlanner.of(s, Parameters.DEFAULT);
         assertEquals(s.processes().size(), plan.steps().size() + plan.staying().size());
         plan.staying().forEach(stay -> assertTrue(!stay.why().isEmpty()));
+    }
+
+    /** A running drain plans again whenever a move has ended. */
+    @Test
+    void lastProcessAvoidsTheOnlyTargetOfEarlierPlans() {
+        Situation last = draining(1, idle("large", 64), idle("small", 1));
+        for (String earlier : List.of("large", "small")) {
+            DrainSteps plan = DrainPlanner.of(last, Parameters.DEFAULT, Map.of(), Set.of(earlier));
+            assertEquals(
+                    earlier.equals("large") ? "small" : "large",
+                    plan.steps().getFirst().to());
+        }
     }
 }
