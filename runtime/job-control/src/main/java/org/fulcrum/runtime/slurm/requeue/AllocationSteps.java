@@ -76,7 +76,9 @@ record AllocationSteps(RequeueState state) {
     }
 
     void revive(SlurmJob failed) throws IOException {
-        String cause = "Slurm has ended the job on " + state.record().target() + " as " + failed.describeEnd();
+        // After a timeout, the target of the record is already this node again.
+        String nodes = failed.nodeList().isEmpty() ? state.record().target() : failed.nodeList();
+        String cause = "Slurm has ended the job on " + nodes + " as " + failed.describeEnd();
         LOG.warn(
                 LogEvent.SLURM_FAILED,
                 "requeuing job {} for this node: {}",
