@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.fulcrum.testing.RepositoryFiles;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SecondTier
 @Timeout(120)
 class ExpressLaneTest {
-    private static final Path LIBRARY = Path.of("..", "native-btl", "dicom");
+    private static final Path LIBRARY = RepositoryFiles.get("native-btl/dicom");
     private static final String MESSAGE_PROGRAM = "letters";
     private static final String PUT_PROGRAM = "parcels";
     private static final int MESSAGES = 40_000;
