@@ -114,11 +114,7 @@ public final class NodeReboots implements AutoCloseable {
         try {
             return switch (request) {
                 case RebootRequest.OfPlan<?> r -> shared.answer(r, caller);
-                case RebootRequest.ProbeNode r ->
-                    SharedPlan.json(host.probe(
-                            r.question(),
-                            jobs,
-                            store.get().map(RebootPlan::startedMillis).orElse(Long.MAX_VALUE)));
+                case RebootRequest.ProbeNode r -> SharedPlan.json(host.probe(r.question(), jobs, store));
                 case RebootRequest.RestartNode r -> {
                     host.restart(r.boot(), jobs.emptying());
                     yield self;

@@ -22,6 +22,9 @@ final class PlanStore {
     private final RecordStore<RebootPlan> files;
     private volatile Optional<RebootPlan> plan = Optional.empty();
 
+    /** The last plan of the former leader, which may have got further than its successor knows. */
+    private volatile Optional<RebootPlan> superseded = Optional.empty();
+
     /** The nodes of a plan that have not been rebooted yet. */
     private volatile Set<String> due = Set.of();
 
@@ -40,6 +43,12 @@ final class PlanStore {
 
     Optional<RebootPlan> get() {
         return plan;
+    }
+
+    /** Returns the entry of a node. After a change of the leader, this is the entry that the former leader wrote. */
+    Optional<RebootPlan.Node> entryOf(String node) {
+        return plan.map(latest -> superseded.filter(latest::isSameAs).orElse(latest))
+                .flatMap(found -> found.node(node));
     }
 
     boolean isDue(String node) {
@@ -62,6 +71,7 @@ final class PlanStore {
         RebootPlan known = plan.orElse(other);
         RebootPlan next;
         if (known.isSameAs(other) && known.isSupersededBy(other)) {
+            superseded = Optional.of(known);
             next = other.withWarningsOf(known);
         } else if (known.isSameAs(other) && other.isSupersededBy(known)) {
             next = known;

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param forecast null unless the leader has asked for it
  * @param partners the other nodes of the node's multi-node jobs
  * @param storedJobs null unless the leader has asked for them
+ * @param entry the node's own entry in the plan, for a new leader; null if it has none, or runs release 0.4
  */
 record Probe(
         String boot,
@@ -33,7 +34,8 @@ record Probe(
         @Nullable Forecast forecast,
         boolean isOutsideSlurm,
         List<String> partners,
-        @Nullable StoredJobs storedJobs) {
+        @Nullable StoredJobs storedJobs,
+        RebootPlan.@Nullable Node entry) {
 
     /**
      * The needs that a drain would not end.

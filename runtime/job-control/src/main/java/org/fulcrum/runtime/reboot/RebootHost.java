@@ -92,8 +92,8 @@ final class RebootHost {
         check = Probe.Check.NOT_RUN;
     }
 
-    /** {@code startedMillis} is the start of the reboot. */
-    Probe probe(RebootRequest.Question question, RebootJobs jobs, long startedMillis) {
+    Probe probe(RebootRequest.Question question, RebootJobs jobs, PlanStore plans) {
+        long startedMillis = plans.get().map(RebootPlan::startedMillis).orElse(Long.MAX_VALUE);
         probedNanos = System.nanoTime();
         Probe.Forecast forecast = question == RebootRequest.Question.BLOCKERS_OF_MOVING
                         || question == RebootRequest.Question.BLOCKERS_OF_STORING
@@ -134,7 +134,8 @@ final class RebootHost {
                 jobs.partners(),
                 question == RebootRequest.Question.STORED_JOBS
                         ? storedJobs(outlook.storedSince(startedMillis, jobs))
-                        : null);
+                        : null,
+                plans.entryOf(membership.name()).orElse(null));
     }
 
     private Probe.Forecast forecast(Optional<NodeOutlook.Found> blockers) {

@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.api.reboot.RebootStage;
+import org.fulcrum.runtime.api.request.RebootRequest;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.work.NodeClock;
@@ -35,7 +38,12 @@ final class RebootLeader {
     private final NodeClock clock;
     private final long startNanos;
     private final Set<String> informed = new HashSet<>();
+
+    /** The nodes that have not yet reported what a former leader has done to them. */
+    private final Set<String> unreconciled = new HashSet<>();
+
     private List<?> essenceAtStandbys = List.of();
+    private OptionalLong quorumLostNanos = OptionalLong.empty();
     private volatile boolean isStopped;
 
     RebootLeader(RebootRequests requests, PlanStore store, RebootPlan first, Supplier<Duration> timeout) {
@@ -45,6 +53,9 @@ final class RebootLeader {
         this.timeout = timeout;
         clock = requests.site().clock();
         startNanos = clock.nanos();
+        if (first.term() > 0) {
+            first.nodes().forEach(node -> unreconciled.add(node.name()));
+        }
     }
 
     /** Leaves the rest to the next runtime. */
@@ -101,17 +112,20 @@ final class RebootLeader {
             return; // a standby may have taken over while this node was off
         }
         informed.retainAll(present);
-        RebootPlan plan = inform(before, present.stream().filter(informed::add).toList());
+        if (awaitsQuorum(before, present)) {
+            return;
+        }
+        RebootPlan plan =
+                reconcile(inform(before, present.stream().filter(informed::add).toList()));
         if (!leads(plan)) {
             return;
         }
         Duration limit =
                 isJoining && plan.nodes().stream().anyMatch(this::isOwnReboot) ? Duration.ofDays(1) : timeout.get();
+        Map<String, RebootRequest.Question> questions = RebootSteps.toProbe(plan);
+        questions.keySet().removeAll(unreconciled);
         RebootSteps.Turn turn = RebootSteps.next(
-                isJoining ? withoutSilence(plan) : plan,
-                requests.probe(RebootSteps.toProbe(plan)),
-                clock.epochMillis(),
-                limit);
+                isJoining ? withoutSilence(plan) : plan, requests.probe(questions), clock.epochMillis(), limit);
         plan = update(plan, Succession.withStandbys(turn.plan(), requests.possibleLeaders()));
         if (!essenceAtStandbys.equals(plan.essence())) {
             essenceAtStandbys = plan.essence();
@@ -120,13 +134,48 @@ final class RebootLeader {
         for (RebootSteps.Order order : turn.orders()) {
             if (order.kind() == RebootSteps.Kind.RESTART && isOwnReboot(order.node())) {
                 plan = inform(plan, present);
-            } else if (order.kind() != RebootSteps.Kind.RESTORE && order.kind() != RebootSteps.Kind.RELEASE) {
+            } else if (order.kind() != RebootSteps.Kind.RELEASE) {
                 plan = inform(plan, List.of(order.node().name()));
             }
             if (leads(plan)) {
                 plan = update(plan, plan.with(carryOut(plan, order)));
             }
         }
+    }
+
+    /**
+     * A leader that misses most nodes may be cut off, while a standby closes other nodes. If the missing nodes stay
+     * away for the whole timeout, the leader continues, and finds them dead.
+     */
+    private boolean awaitsQuorum(RebootPlan plan, Set<String> present) {
+        if (!plan.stop().isEmpty() || Succession.hasQuorum(plan, present)) {
+            quorumLostNanos = OptionalLong.empty();
+            return false;
+        }
+        if (quorumLostNanos.isEmpty()) {
+            quorumLostNanos = OptionalLong.of(clock.nanos());
+            LOG.warn(LogEvent.REBOOT_STEP, "the rolling reboot waits, because most of its nodes do not answer");
+        }
+        return clock.nanos() - quorumLostNanos.getAsLong() < timeout.get().toNanos();
+    }
+
+    /** The former leader may have continued behind a network partition, so a node counts only after its report. */
+    private RebootPlan reconcile(RebootPlan plan) throws IOException {
+        Map<String, Probe> probes = requests.probe(
+                unreconciled.stream().collect(Collectors.toMap(name -> name, _ -> RebootRequest.Question.NONE)));
+        if (probes.isEmpty() || !leads(plan)) {
+            return plan;
+        }
+        long now = clock.epochMillis();
+        List<RebootPlan.Node> nodes = plan.nodes().stream()
+                .map(node -> Optional.ofNullable(probes.get(node.name()))
+                        .map(Probe::entry)
+                        .map(entry -> Succession.reconciled(node, entry, now).seen(now))
+                        .orElse(node))
+                .toList();
+        RebootPlan reconciled = update(plan, plan.with(nodes, plan.warnings()));
+        unreconciled.removeAll(probes.keySet());
+        return reconciled;
     }
 
     /** No node is dead only because this daemon was down. */

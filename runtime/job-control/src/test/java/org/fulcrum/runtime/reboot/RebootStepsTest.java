@@ -98,7 +98,8 @@ class RebootStepsTest {
                                     true,
                                     hasStoredJob ? List.of(new NodeNeed(NodeNeed.Kind.JOB, "j-c", "waits")) : List.of(),
                                     true)
-                            : null);
+                            : null,
+                    null);
         }
     }
 

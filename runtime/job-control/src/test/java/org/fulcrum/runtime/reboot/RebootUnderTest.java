@@ -49,12 +49,15 @@ public final class RebootUnderTest {
     }
 
     private final Host host;
+    private final String self;
+    private final PlanStore store;
     private final SharedPlan shared;
 
     public RebootUnderTest(RebootSite site, RecordStore<RebootPlan> disk, Host host) {
         this.host = host;
-
-        shared = new SharedPlan(site, new PlanStore(disk), () -> TIMEOUT, () -> {}, () -> {});
+        self = site.self();
+        store = new PlanStore(disk);
+        shared = new SharedPlan(site, store, () -> TIMEOUT, () -> {}, () -> {});
     }
 
     public void start() {
@@ -102,7 +105,7 @@ public final class RebootUnderTest {
         }
     }
 
-    private static Probe probe(Report report, RebootRequest.Question question) {
+    private Probe probe(Report report, RebootRequest.Question question) {
         return new Probe(
                 Integer.toString(report.boot),
                 true,
@@ -129,6 +132,7 @@ public final class RebootUnderTest {
                 report.partners,
                 question == RebootRequest.Question.STORED_JOBS
                         ? new Probe.StoredJobs(true, report.storedJobs, true)
-                        : null);
+                        : null,
+                store.entryOf(self).orElse(null));
     }
 }

@@ -42,6 +42,15 @@ final class RebootWatch {
         return hasEnded || latest().isEmpty();
     }
 
+    /** Any copy counts, because a new leader may not yet know what the former one has done. */
+    private boolean hasHadItsTurn(String name) {
+        return cluster.machines.stream()
+                .flatMap(machine -> machine.rebootPlans.readAll().stream())
+                .flatMap(plan -> plan.nodes().stream())
+                .anyMatch(node -> node.name().equals(name)
+                        && (node.stage() == RebootStage.OPENING || node.stage() == RebootStage.FAILED));
+    }
+
     private void check() {
         if (hasEnded()) {
             return;
@@ -52,11 +61,7 @@ final class RebootWatch {
                 .filter(node -> cluster.machine(node.name()).drain.isPresent())
                 .toList();
         cluster.time.require(
-                closed.stream()
-                                .filter(node ->
-                                        node.stage() != RebootStage.OPENING && node.stage() != RebootStage.FAILED)
-                                .count()
-                        <= order.atOnce(),
+                closed.stream().filter(node -> !hasHadItsTurn(node.name())).count() <= order.atOnce(),
                 "a rolling reboot closes more nodes than ordered");
         for (RebootPlan.Node node : hasEnded ? closed : List.<RebootPlan.Node>of()) {
             cluster.time.require(node.stage() == RebootStage.FAILED, "a rolling reboot leaves a healthy node closed");

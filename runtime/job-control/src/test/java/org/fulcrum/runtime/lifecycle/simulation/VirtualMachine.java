@@ -59,7 +59,7 @@ final class VirtualMachine implements RebootUnderTest.Host {
     List<Job> lastReportedJobs = List.of();
 
     private Optional<VirtualDaemon> daemon = Optional.empty();
-    private int boot;
+    int boot;
 
     VirtualMachine(VirtualCluster cluster, String name) {
         this.cluster = cluster;
