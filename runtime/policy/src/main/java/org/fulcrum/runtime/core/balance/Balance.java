@@ -168,8 +168,8 @@ public final class Balance {
     }
 
     private Cause cause(MoveCandidate move) {
-        if (move.to().node().name().equals(move.process().home())) {
-            return move.process().homeSecondsPerSecond() > 0 ? Cause.HOME : Cause.LOAD;
+        if (move.gainsMostlyByCalls()) {
+            return Cause.HOME;
         }
         boolean crowded = round.self().loadPerCore() > 1;
         return crowded ? Cause.LOAD : Cause.SPEED;

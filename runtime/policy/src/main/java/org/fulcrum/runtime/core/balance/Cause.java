@@ -8,8 +8,8 @@ public enum Cause {
     MEMORY("leaves a node that is short of memory"),
     /** The process has exceeded its allocated time, so it moves to a slower node. */
     OVERDUE("is overdue and makes room on a faster node"),
-    /** The process makes so many system calls to its home node that it runs faster there. */
-    HOME("goes home, because it makes many system calls there"),
+    /** The process waits so long for system calls on its home node that it runs faster there. */
+    HOME("goes home, because its system calls are faster there"),
     /** The target is less crowded. */
     LOAD("leaves a crowded node"),
     /** The target has faster processors. */

@@ -55,6 +55,12 @@ record MoveCandidate(
         return Pace.copySeconds(process, limits.limited(to.bytesPerSecond()));
     }
 
+    /** Returns whether the process goes home, and its system calls account for at least half of the gain. */
+    boolean gainsMostlyByCalls() {
+        return to.node().name().equals(process.home())
+                && 2 * process.homeSecondsPerSecond() >= 1 / paceHere - 1 / paceThere;
+    }
+
     double netSeconds() {
         return gainSeconds() - moveSeconds();
     }

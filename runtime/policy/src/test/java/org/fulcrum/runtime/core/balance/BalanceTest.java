@@ -141,6 +141,21 @@ class BalanceTest {
     }
 
     @Test
+    void guestWithFewCallsLeavesCrowdedNodeBecauseOfTheLoad() {
+        ProcessView guest = new ProcessView(
+                "home:1", "home", "a", "u", ProcessClass.NORMAL, 1, 50_000_000, 0.01, 100, 60_000, "", false);
+        Situation s = new Situation(
+                Clusters.node("here", 4, 1, 8, 8 * GB, 0).plus(guest),
+                List.of(guest),
+                List.of(known("home", 1, 0, 0)),
+                0,
+                SiteRules.NO_PARTNERS,
+                0);
+        Decision d = Balance.decide(s, PARAMETERS).getFirst();
+        assertEquals(List.of("home", Cause.LOAD), List.of(d.to(), d.cause()));
+    }
+
+    @Test
     void processesLeaveNodeThatCannotRunThem() {
         Situation s = crowded(2, known("idle", 1, 0, 0));
         NodeView withoutSpeed = Clusters.node("here", 4, 0, 2, 8 * GB, GB);
