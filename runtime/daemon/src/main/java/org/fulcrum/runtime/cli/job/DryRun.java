@@ -66,7 +66,7 @@ public record DryRun(Verb verb, LocalClient node, @Nullable String to, boolean n
         }
         JsonObject verdict = answer.getAsJsonObject("verdict");
         boolean possible = verdict.get("possible").getAsBoolean();
-        MpiExplanation mpi = to == null ? MpiExplanation.of(node, process, job) : new MpiExplanation(List.of());
+        MpiExplanation mpi = to == null ? MpiExplanation.of(verb, node, process, job) : new MpiExplanation(List.of());
         if (verb.json()) {
             mpi.addTo(verdict);
             verb.print(verdict);

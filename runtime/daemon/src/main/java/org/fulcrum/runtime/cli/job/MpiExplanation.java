@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
 import org.fulcrum.runtime.cli.select.ProgramWords;
@@ -22,21 +23,32 @@ record MpiExplanation(List<JsonObject> jobs) {
     /** Max number of processes in the question. One rank is enough to find its job. */
     private static final int MAX_PROCESSES = 256;
 
-    /** Asks the daemon. One of an older release knows no MPI jobs. */
-    static MpiExplanation of(LocalClient node, String program, boolean isJob) throws IOException {
+    /** The answers of a daemon of release 0.4, local or remote. Such a daemon has no planner. */
+    private static final Set<String> RELEASE_04_CODES = Set.of("unknown-verb", "other-release");
+
+    /** Asks the daemon. After a failure, prints a warning and returns no job, because the verdict still holds. */
+    static MpiExplanation of(Verb verb, LocalClient node, String program, boolean isJob) throws IOException {
         Stream<String> names = isJob
-                ? ask(node, ProgramWords.question(program), "jobs").stream().flatMap(ProgramWords::processesIn)
+                ? ask(verb, node, ProgramWords.question(program), "jobs").stream()
+                        .flatMap(ProgramWords::processesIn)
                 : Stream.of(program);
         JsonArray processes = new JsonArray();
         names.limit(MAX_PROCESSES).forEach(processes::add);
         JsonObject request = Verb.request("mpi-explain");
         request.add("processes", processes);
-        return new MpiExplanation(ask(node, request, "mpiJobs"));
+        return new MpiExplanation(ask(verb, node, request, "mpiJobs"));
     }
 
-    private static List<JsonObject> ask(LocalClient node, JsonObject request, String list) throws IOException {
+    private static List<JsonObject> ask(Verb verb, LocalClient node, JsonObject request, String list)
+            throws IOException {
         JsonObject answer = node.ask(request, Verb::ignoreProgress);
-        return Verb.isOk(answer) ? Tables.objects(answer, list) : List.of();
+        if (Verb.isOk(answer)) {
+            return Tables.objects(answer, list);
+        }
+        if (!RELEASE_04_CODES.contains(Tables.text(answer, "code"))) {
+            verb.warn("cannot check whether this is an MPI job: " + Tables.text(answer, "message"));
+        }
+        return List.of();
     }
 
     void addTo(JsonObject verdict) {
