@@ -32,17 +32,25 @@ public final class LinkSpeeds {
     /** Creates a table without measurements. */
     public LinkSpeeds() {}
 
-    /** Learns from a job, and returns the speed that this job must expect of each link, in bytes per second. */
-    synchronized ToDoubleFunction<String> learnFrom(JobProfile job, double ageSeconds, long nowMillis) {
-        measurements.values().removeIf(old -> nowMillis - old.atMillis > MEASUREMENT_LIFE_MILLIS);
+    /** Stores the speeds of the links for which the data of a job has waited. */
+    synchronized void learnFrom(JobProfile job, long nowMillis) {
         Map<String, Double> traffic = job.linkTraffic();
-        Map<String, Double> speeds = new HashMap<>();
         job.ranksByNode().forEach((node, ranks) -> {
             double bytes = traffic.getOrDefault(node, 0.0);
             double sending = max(ranks, RankTimes::sending);
             if (sending >= MIN_SENDING && bytes >= MIN_TRAFFIC) {
                 measurements.put(node, new Measurement(bytes / sending, nowMillis));
             }
+        });
+    }
+
+    /** Returns the speed that a job must expect of each link, in bytes per second. */
+    synchronized ToDoubleFunction<String> expectedBy(JobProfile job, double ageSeconds, long nowMillis) {
+        measurements.values().removeIf(old -> nowMillis - old.atMillis > MEASUREMENT_LIFE_MILLIS);
+        Map<String, Double> traffic = job.linkTraffic();
+        Map<String, Double> speeds = new HashMap<>();
+        job.ranksByNode().forEach((node, ranks) -> {
+            double bytes = traffic.getOrDefault(node, 0.0);
             // The link cannot cost more time than the ranks wait.
             speeds.put(node, bytes / Math.max(MIN_SENDING, max(ranks, RankTimes::waiting)));
         });

@@ -112,9 +112,9 @@ public final class MpiPlanner {
         if (check != null) {
             return finishCheck(check, cluster.parameters, nowMillis);
         }
-        return history.steadyProfile(2)
-                .filter(_ -> nowMillis >= settledMillis)
-                .flatMap(profile -> model(profile, cluster, nowMillis))
+        Optional<JobProfile> steady = history.steadyProfile(2).filter(_ -> nowMillis >= settledMillis);
+        steady.ifPresent(profile -> links.learnFrom(profile, nowMillis));
+        return steady.flatMap(profile -> model(profile, cluster, nowMillis))
                 .flatMap(job -> decide(job, cluster.parameters, nowMillis));
     }
 
@@ -127,7 +127,7 @@ public final class MpiPlanner {
                 (rank, node) -> rank.stayReason().isEmpty()
                         && callingHomeUntil.getOrDefault(rank.rank(), nowMillis) <= nowMillis
                         && !cluster.hasRefused.test(rank.process(), node);
-        ToDoubleFunction<String> linkSpeeds = links.learnFrom(profile, ageSeconds(nowMillis), nowMillis);
+        ToDoubleFunction<String> linkSpeeds = links.expectedBy(profile, ageSeconds(nowMillis), nowMillis);
         return PlanNodes.of(profile, cluster.nodes, linkSpeeds, cluster.parameters)
                 .map(nodes -> new JobModel(profile, nodes, mayMove));
     }
@@ -175,7 +175,7 @@ public final class MpiPlanner {
         decision = "Fulcrum is measuring the job again.";
         if (!plan.isUndo() && done.isEmpty()) {
             backoff.failed(plan, false, nowMillis);
-        } else if (!plan.isUndo()) {
+        } else if (!done.isEmpty()) {
             check = new PlanCheck(plan, before, done, nowMillis);
         }
     }
@@ -191,8 +191,14 @@ public final class MpiPlanner {
     }
 
     private Optional<MpiPlan> judge(PlanCheck ended, JobProfile after, Parameters parameters, long nowMillis) {
-        ToDoubleFunction<String> unusedSpeeds = links.learnFrom(after, ageSeconds(nowMillis), nowMillis);
+        links.learnFrom(after, nowMillis);
         double speedup = ended.speedup(after);
+        if (ended.plan().isUndo()) {
+            if (speedup < PlanCheck.FASTER) {
+                backoff.wasNotTheCause(ended.before().placement());
+            }
+            return Optional.empty();
+        }
         MpiPlan undo = ended.undo(after);
         boolean undoes = speedup < PlanCheck.SLOWER
                 && parameters.automation().movesProcesses()

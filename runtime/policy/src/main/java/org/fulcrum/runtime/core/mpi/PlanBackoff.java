@@ -15,7 +15,7 @@ final class PlanBackoff {
     /** Factor by which a plan must promise more than a failed one, to be tried before the waiting time is over. */
     private static final double HIGHER_PROMISE = 1.2;
 
-    private final Set<Integer> undonePlacements = new HashSet<>();
+    private final Set<List<String>> undonePlacements = new HashSet<>();
     private int failures;
     private double failedSpeedup;
     private long untilMillis = Long.MIN_VALUE;
@@ -28,7 +28,12 @@ final class PlanBackoff {
     }
 
     void undone(List<String> placement) {
-        undonePlacements.add(placement.hashCode());
+        undonePlacements.add(placement);
+    }
+
+    /** Allows an undone placement again, after the waiting time. */
+    void wasNotTheCause(List<String> placement) {
+        undonePlacements.remove(placement);
     }
 
     void helped() {
@@ -36,8 +41,7 @@ final class PlanBackoff {
     }
 
     boolean forbids(MpiPlan plan, List<String> placement, long nowMillis) {
-        return undonePlacements.contains(
-                        MpiPlan.apply(plan.migrations(), placement).hashCode())
+        return undonePlacements.contains(MpiPlan.apply(plan.migrations(), placement))
                 || nowMillis < untilMillis && plan.speedup() < HIGHER_PROMISE * failedSpeedup;
     }
 }

@@ -91,6 +91,18 @@ class MpiPlannerTest {
     }
 
     @Test
+    void planIsTriedAgainIfItsUndoBringsNoSpeedBack() {
+        SimulatedJob job = SimulatedJob.of("n1,n1", "2,2", 2);
+        job.hiddenSeconds = _ -> job.migrations > 0 ? 0.05 : 0;
+        job.run(60);
+        assertTrue(job.planner.outcomes().getFirst().undone());
+
+        job.hiddenSeconds = _ -> 0;
+        job.run(700);
+        assertEquals(List.of(3, Set.of("n1", "n2")), List.of(job.migrations, Set.copyOf(job.placement)));
+    }
+
+    @Test
     void halfOfASwapIsUndoneAndTheSwapIsTriedAgain() {
         SimulatedJob job = SimulatedJob.of("n1,n1,n2,n2", "4,4,2,2", 2);
         double first = job.stepSeconds();
