@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.mpi.MpiJobId;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.api.request.RequestSender;
 import org.fulcrum.runtime.cluster.message.NodeReport;
@@ -73,29 +74,29 @@ public final class MpiBalancing {
         planners.keySet().removeIf(job -> !lastSampleMillis.containsKey(job));
     }
 
-    /** Gives samples to the planner of their job, and starts its next plan. Returns whether it owns the ranks. */
-    public boolean receive(NodeRequest.ReportRanks report) {
+    /** Gives samples to the planner of their job, and starts its next plan. */
+    public RankOwnership receive(NodeRequest.ReportRanks report) {
         MpiJobId job = report.job();
         if (planners.size() >= MAX_JOBS && !planners.containsKey(job)) {
-            return false;
+            return RankOwnership.NONE;
         }
         long now = clockMillis.getAsLong();
         lastSampleMillis.put(job, now);
         MpiPlanner planner = planners.computeIfAbsent(job, _ -> new MpiPlanner(job.size(), links, now));
         Optional<MpiPlan> plan;
-        boolean ownsRanks;
+        RankOwnership answer;
         synchronized (planner) {
             report.samples().forEach(sample -> planner.add(sample, now));
-            plan = planner.isDue(now) ? nextPlan(job, planner, now) : Optional.empty();
-            ownsRanks = planner.ownsRanks(inputs.parameters().get(), now);
+            plan = nextPlan(job, planner, now);
+            answer = planner.ownershipOf(report.samples(), inputs.parameters().get(), now);
         }
         plan.ifPresent(next -> carryOut(planner, next));
-        return ownsRanks;
+        return answer;
     }
 
     private Optional<MpiPlan> nextPlan(MpiJobId job, MpiPlanner planner, long now) {
         List<MpiJobStatus.Outcome> before = planner.outcomes();
-        Optional<MpiPlan> plan = planner.nextPlan(cluster(), now);
+        Optional<MpiPlan> plan = planner.nextPlan(this::cluster, now);
         List<MpiJobStatus.Outcome> after = planner.outcomes();
         if (!after.equals(before)) {
             LOG.info(

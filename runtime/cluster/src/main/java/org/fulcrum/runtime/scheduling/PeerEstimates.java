@@ -33,12 +33,10 @@ public final class PeerEstimates {
     /** Time for which a process that cannot move to any node is not tried again, in milliseconds. */
     public static final long STAY_MILLIS = 60_000;
 
-    /** Time for which an MPI rank belongs to its planner without a further confirmation, in milliseconds. */
-    private static final long PLANNED_MILLIS = 10_000;
-
-    private static final String NODE_OF_NO_PLAN = "any node outside a plan";
     private static final String ANY_NODE = "";
     private static final String ANY_FASTER_NODE = "any faster node";
+
+    final PlannedRanks plannedRanks;
 
     private final LongSupplier clockMillis;
     private final Predicate<String> isTarget;
@@ -67,6 +65,7 @@ public final class PeerEstimates {
     public PeerEstimates(LongSupplier clockMillis, Predicate<String> isTarget) {
         this.clockMillis = clockMillis;
         this.isTarget = isTarget;
+        plannedRanks = new PlannedRanks(clockMillis);
     }
 
     /** Returns the estimates for all members except {@code self} and observers, which run no processes. */
@@ -162,14 +161,9 @@ public final class PeerEstimates {
         return refused(process, ANY_FASTER_NODE);
     }
 
-    /** Stores whether a process is an MPI rank that the planner of its job places. */
-    synchronized void setPlanned(String process, boolean isPlanned) {
-        put(new PossibleMove(process, NODE_OF_NO_PLAN), "", isPlanned ? PLANNED_MILLIS : 0);
-    }
-
     /** Returns whether the rules for single processes may move a process only for other causes than its speed. */
     boolean isHeldOrPlanned(String process) {
-        return hasSpeedHold(process) || refused(process, NODE_OF_NO_PLAN);
+        return hasSpeedHold(process) || plannedRanks.contains(process);
     }
 
     /** Stores that a process must stay for {@code millis}, unless it has another reason to stay. */

@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.mpi.RankSample;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.api.request.RequestSender;
@@ -53,7 +54,7 @@ final class RankReporter {
         planners = ranks.stream()
                 .collect(Collectors.toMap(RankSampler.LocalRank::process, RankSampler.LocalRank::planner, (a, _) -> a));
         // A new rank belongs to its planner until that has answered.
-        setOwned(ranks.stream().filter(rank -> rank.sample().isEmpty()).toList(), true);
+        setOwned(ranks.stream().filter(rank -> rank.sample().isEmpty()).toList(), new RankOwnership(true, Map.of()));
         ranks.stream()
                 .filter(rank -> rank.sample().isPresent())
                 .collect(Collectors.groupingBy(RankSampler.LocalRank::job))
@@ -74,19 +75,24 @@ final class RankReporter {
         List<RankSample> samples =
                 ranks.stream().flatMap(rank -> rank.sample().stream()).toList();
         var report = new NodeRequest.ReportRanks(ranks.getFirst().job(), samples);
-        CompletableFuture<?> unusedEnd = requests.sendTo(planner, report).whenComplete((owns, failed) -> {
+        CompletableFuture<?> unusedEnd = requests.sendTo(planner, report).whenComplete((answer, failed) -> {
             if (failed != null) {
                 LOG.debug("{} has not taken the samples of MPI ranks", planner, failed);
                 skippedUntil.put(planner, clockMillis.getAsLong() + RETRY_MILLIS);
             }
-            setOwned(ranks, failed == null && owns);
+            setOwned(ranks, failed == null ? answer : RankOwnership.NONE);
         });
     }
 
-    private void setOwned(List<RankSampler.LocalRank> ranks, boolean isOwned) {
+    private void setOwned(List<RankSampler.LocalRank> ranks, RankOwnership answer) {
         boolean automatic = inputs.parameters().get().automation().movesProcesses();
         for (RankSampler.LocalRank rank : ranks) {
-            inputs.estimates().setPlanned(rank.process().toString(), isOwned && automatic && rank.wantsPlanner());
+            inputs.estimates()
+                    .plannedRanks
+                    .set(
+                            rank.process().toString(),
+                            rank.job(),
+                            automatic && rank.wantsPlanner() ? answer : RankOwnership.NONE);
         }
     }
 

@@ -145,8 +145,7 @@ public final class Steering {
             List<KnownNode> candidates = others.stream()
                     .filter(k -> !excluded.contains(k.node().name()))
                     .toList();
-            List<Decision> decisions =
-                    SpeedHolds.decide(situation(candidates, rules), current, inputs.estimates()::isHeldOrPlanned);
+            List<Decision> decisions = SpeedHolds.decide(situation(candidates, rules), current, inputs.estimates());
             best = decisions.stream()
                     .filter(d -> !inputs.estimates().refused(d.process(), d.to()))
                     .toList();

@@ -9,6 +9,7 @@ import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.mpi.MpiJobId;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.mpi.RankSample;
 
 /**
@@ -47,8 +48,8 @@ public sealed interface NodeRequest<R> extends Request<R>
     /** Returns whose guests the node accepts. With {@code ofOtherSites}, it asks the nodes of other sites instead. */
     record ListPartners(boolean ofOtherSites) implements NodeRequest<List<NodePartners>> {}
 
-    /** Gives measurements to the planner of an MPI job. Returns whether the planner places the job's ranks. */
-    record ReportRanks(MpiJobId job, List<RankSample> samples) implements NodeRequest<Boolean> {}
+    /** Gives measurements to the planner of an MPI job. */
+    record ReportRanks(MpiJobId job, List<RankSample> samples) implements NodeRequest<RankOwnership> {}
 
     /** Returns the MPI jobs that have one of these processes as a rank. The processes must run on the node. */
     record ExplainMpiJobs(List<ProcessKey> processes) implements NodeRequest<List<MpiJobStatus>> {}

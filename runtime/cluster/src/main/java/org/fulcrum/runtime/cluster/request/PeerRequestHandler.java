@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
@@ -68,8 +69,8 @@ public interface PeerRequestHandler {
      */
     List<ProcessKey> programsEndedWith(String node);
 
-    /** Gives samples to the planner of an MPI job. Returns whether the planner places the job's ranks. */
-    boolean receiveRanks(NodeRequest.ReportRanks report);
+    /** Gives samples to the planner of an MPI job. */
+    RankOwnership receiveRanks(NodeRequest.ReportRanks report);
 
     /** Returns the MPI jobs that have one of these processes as a rank, on behalf of a user. */
     List<MpiJobStatus> explainMpiJobs(List<ProcessKey> processes, Caller caller) throws OperatorException;

@@ -8,10 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.mpi.MpiJobId;
+import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.runtime.api.request.JsonText;
 import org.fulcrum.runtime.api.request.NodeRequest;
@@ -93,6 +96,13 @@ class RequestJsonTest {
                 RequestJson.readResult(
                         PartStep.ofStored("j-a", new JobAction.Checkpoint()), RequestJson.writeResult(moved)));
         assertEquals(new JsonText("{}"), RequestJson.readResult(new RebootRequest.ShowReboot(true), "{}"));
+    }
+
+    @Test
+    void answerOfAPlannerKeepsItsCosts() throws OperatorException {
+        var request = new NodeRequest.ReportRanks(new MpiJobId("n1:7:9", 1000, 4), List.of());
+        RankOwnership answer = new RankOwnership(true, Map.of("n1:7", 1.5));
+        assertEquals(answer, RequestJson.readResult(request, RequestJson.writeResult(answer)));
     }
 
     @Test

@@ -16,6 +16,7 @@ import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.cluster.message.ProcessCommand;
@@ -197,7 +198,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     }
 
     @Override
-    public boolean receiveRanks(NodeRequest.ReportRanks report) {
+    public RankOwnership receiveRanks(NodeRequest.ReportRanks report) {
         return mpi.receive(report);
     }
 

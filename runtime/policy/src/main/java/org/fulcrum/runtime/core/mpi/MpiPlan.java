@@ -29,15 +29,16 @@ public record MpiPlan(List<Migration> migrations, double speedup, double costSec
     public record Migration(RankSample rank, String to, double pace) {}
 
     /** Returns the plan that saves the most time, if the job runs for {@code remainingSeconds} without it. */
-    static MpiPlan best(JobModel job, double remainingSeconds) {
-        MpiPlan nearby = of(LocalSearch.improve(job, job.current));
-        MpiPlan grouped = of(LocalSearch.improve(job, RankGroups.placement(job)));
+    static MpiPlan best(RankMapping current, double remainingSeconds) {
+        JobModel job = current.job;
+        MpiPlan nearby = of(LocalSearch.improve(job, job.current), current.seconds());
+        MpiPlan grouped = of(LocalSearch.improve(job, RankGroups.placement(job)), current.seconds());
         boolean savesMore = grouped.savedSeconds(remainingSeconds) - grouped.costSeconds
                 > nearby.savedSeconds(remainingSeconds) - nearby.costSeconds;
         return savesMore && grouped.speedup > MIN_ADVANTAGE * nearby.speedup ? grouped : nearby;
     }
 
-    private static MpiPlan of(RankMapping mapping) {
+    private static MpiPlan of(RankMapping mapping, double secondsBefore) {
         JobModel job = mapping.job;
         double[] pauses = new double[job.nodes.size()];
         double[] demand = job.nodes.stream().mapToDouble(PlanNode::otherLoad).toArray();
@@ -61,9 +62,8 @@ public record MpiPlan(List<Migration> migrations, double speedup, double costSec
             migrations.add(new Migration(job.rank(rank), to.name(), CONFIRMED_PACE * pace));
         }
         // If the model explains less than the real second, the job also waits for something that no placement changes.
-        double before = new RankMapping(job, job.current).seconds();
-        double real = Math.max(1, before);
-        double after = Math.max(1e-3, real - before + mapping.seconds());
+        double real = Math.max(1, secondsBefore);
+        double after = Math.max(1e-3, real - secondsBefore + mapping.seconds());
         return new MpiPlan(migrations, real / after, Arrays.stream(pauses).max().orElse(0), false);
     }
 

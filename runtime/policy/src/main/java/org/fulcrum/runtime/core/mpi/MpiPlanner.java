@@ -8,8 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.mpi.RankSample;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.Parameters;
@@ -43,6 +45,7 @@ public final class MpiPlanner {
     private final PlanBackoff backoff = new PlanBackoff();
     private final Map<Integer, Long> callingHomeUntil = new HashMap<>();
     private final List<MpiJobStatus.Outcome> outcomes = new ArrayList<>();
+    private final Map<String, Double> leavingCosts = new HashMap<>();
     private long startMillis;
     private long completeMillis;
     private long silentFromMillis = Long.MIN_VALUE;
@@ -84,9 +87,14 @@ public final class MpiPlanner {
         }
     }
 
-    /** Returns whether this planner places the ranks. Otherwise, the rules for single processes do. */
-    public boolean ownsRanks(Parameters parameters, long nowMillis) {
-        return parameters.automation().movesProcesses() && obstacle(nowMillis).isEmpty();
+    /** Returns whether this planner places the ranks of some samples, and which of them should leave a node first. */
+    public RankOwnership ownershipOf(List<RankSample> samples, Parameters parameters, long nowMillis) {
+        if (!parameters.automation().movesProcesses() || obstacle(nowMillis).isPresent()) {
+            return RankOwnership.NONE;
+        }
+        Map<String, Double> costs = new HashMap<>();
+        samples.forEach(sample -> costs.compute(sample.process(), (process, _) -> leavingCosts.get(process)));
+        return new RankOwnership(true, costs);
     }
 
     /** A round of a large job comes only every few seconds, so the time counts from the next round. */
@@ -97,16 +105,12 @@ public final class MpiPlanner {
         return nowMillis < silentFromMillis ? Optional.empty() : Optional.of("The ranks exchange no messages");
     }
 
-    /** Returns whether {@link #nextPlan} has something to do. */
-    public boolean isDue(long nowMillis) {
-        return beforeMigrations == null && nowMillis >= nextRoundMillis;
-    }
-
     /** Returns the migrations to start now. The caller must report their end with {@link #planEnded}. */
-    public Optional<MpiPlan> nextPlan(Cluster cluster, long nowMillis) {
-        if (!isDue(nowMillis) || history.missingRanks(nowMillis) > 0) {
+    public Optional<MpiPlan> nextPlan(Supplier<Cluster> clusterSource, long nowMillis) {
+        if (beforeMigrations != null || nowMillis < nextRoundMillis || history.missingRanks(nowMillis) > 0) {
             return Optional.empty();
         }
+        Cluster cluster = clusterSource.get();
         completeMillis = nowMillis;
         nextRoundMillis = nowMillis + Math.max(MIN_INTERVAL_MILLIS, INTERVAL_MILLIS_PER_RANK * size);
         if (check != null) {
@@ -142,7 +146,12 @@ public final class MpiPlanner {
             decision = MpiDiagnosis.staying(staying);
             return Optional.empty();
         }
-        MpiPlan plan = MpiPlan.best(job, age);
+        RankMapping current = new RankMapping(job, job.current);
+        leavingCosts.clear();
+        for (RankSample rank : job.profile.ranks()) {
+            current.secondsAfterLeaving(rank.rank()).ifPresent(seconds -> leavingCosts.put(rank.process(), seconds));
+        }
+        MpiPlan plan = MpiPlan.best(current, age);
         String promise = MpiDiagnosis.promise(plan);
         if (plan.speedup() < 1 + Math.max(MIN_GAIN, parameters.margin())) {
             decision = "No other placement is clearly faster."

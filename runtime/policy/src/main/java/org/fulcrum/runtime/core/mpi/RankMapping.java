@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.core.mpi;
 
 import java.util.Arrays;
+import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 
 /** A placement of all ranks, with the time that each node needs in it. The slowest node sets the time of the job. */
@@ -92,6 +93,18 @@ final class RankMapping {
         return figures.computingSeconds(threads, work, Math.max(staying, workPerThread(arriving)))
                 + figures.linkSeconds(
                         threads, bytes.after(node, leaving, arriving), messages.after(node, leaving, arriving));
+    }
+
+    /**
+     * Returns the time of the two nodes between which a rank moves if it must leave, for the best target. Returns empty
+     * if no other node may run the rank.
+     */
+    OptionalDouble secondsAfterLeaving(int rank) {
+        double here = secondsAfter(nodeOf[rank], rank, NONE);
+        return IntStream.range(0, nodes.length)
+                .filter(node -> node != nodeOf[rank] && mayRun(rank, node))
+                .mapToDouble(node -> Math.max(here, secondsAfter(node, NONE, rank)))
+                .min();
     }
 
     private static double of(double[] figures, int rank) {

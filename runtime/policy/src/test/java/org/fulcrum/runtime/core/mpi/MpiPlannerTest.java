@@ -145,6 +145,15 @@ class MpiPlannerTest {
     }
 
     @Test
+    void rankWithoutPartnerOnItsNodeIsCheapestToLeave() {
+        SimulatedJob job = new SimulatedJob(List.of("n1", "n1", "n1", "n2"), SimulatedJob.seconds("1,1,1,1"), 2, 4);
+        job.connect(0, 2, 2e6);
+        job.run(10);
+        assertEquals(0, job.migrations);
+        assertTrue(2 * job.leavingCost(1) < Math.min(job.leavingCost(0), job.leavingCost(2)));
+    }
+
+    @Test
     void rankThatMustStayIsPlannedAround() {
         SimulatedJob job = partners();
         job.stayingRanks.addAll(List.of(0, 3));
@@ -166,8 +175,8 @@ class MpiPlannerTest {
     void plannerGivesUpRanksIfOneOfThemIsNeverMeasured() {
         MpiPlanner planner = new MpiPlanner(2, new LinkSpeeds(), 0);
         planner.add(new RankSample(0, "n1:7", "n1", new RankTimes(1, 0, 0, 0), 50, List.of(), 1, 0, 1, 0, ""), 0);
-        assertTrue(planner.ownsRanks(Parameters.DEFAULT, 5_000));
-        assertFalse(planner.ownsRanks(Parameters.DEFAULT, 11_000));
+        assertTrue(planner.ownershipOf(List.of(), Parameters.DEFAULT, 5_000).isPlanned());
+        assertFalse(planner.ownershipOf(List.of(), Parameters.DEFAULT, 11_000).isPlanned());
     }
 
     @Test

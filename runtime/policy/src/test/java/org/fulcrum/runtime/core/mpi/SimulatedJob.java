@@ -129,7 +129,7 @@ final class SimulatedJob {
                 double link = linkSeconds.computeIfAbsent(placement.get(rank), node -> linkSeconds(placement, node));
                 planner.add(sample(rank, stepsNow, link), nowMillis);
             }
-            planner.nextPlan(cluster(), nowMillis).ifPresent(this::carryOut);
+            planner.nextPlan(this::cluster, nowMillis).ifPresent(this::carryOut);
         }
     }
 
@@ -185,6 +185,13 @@ final class SimulatedJob {
     }
 
     boolean isOwned() {
-        return planner.ownsRanks(parameters, nowMillis);
+        return planner.ownershipOf(List.of(), parameters, nowMillis).isPlanned();
+    }
+
+    double leavingCost(int rank) {
+        RankSample sample = sample(rank, 1, 0);
+        return planner.ownershipOf(List.of(sample), parameters, nowMillis)
+                .leavingCosts()
+                .getOrDefault(sample.process(), Double.NaN);
     }
 }
