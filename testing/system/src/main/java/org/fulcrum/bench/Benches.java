@@ -123,6 +123,10 @@ final class Benches {
                     "migrations of busy ranks, with one rank per core (paper, Tables 1 and 2)",
                     RankBench::measure),
             new NamedBench(
+                    "mpi-balance",
+                    "MPI jobs with load balancing, compared with fixed placements; takes 40 minutes",
+                    nodes -> MpiBalanceBench.measure(nodes.effort())),
+            new NamedBench(
                     "mpi-pairs",
                     "latency and bandwidth between two ranks, compared with TCP and shared memory (paper, Fig. 1)",
                     nodes -> MpiPairs.measure(nodes.effort())),

@@ -21,6 +21,7 @@ import java.util.List;
  * @param mpiMoves number of moves of ranks that exchange messages
  * @param mpiSeconds duration of one job with such ranks, in seconds
  * @param mpiRounds number of times that each job is timed; the jobs alternate
+ * @param balanceRounds number of pairs of runs of each MPI job with and without load balancing
  * @param sweepRounds number of orders in which the jobs of a sweep run
  */
 record Effort(
@@ -39,14 +40,17 @@ record Effort(
         int mpiMoves,
         int mpiSeconds,
         int mpiRounds,
+        int balanceRounds,
         int sweepRounds) {
     /** Repetitions for results that are published. */
     static final Effort FULL =
-            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 260, List.of(2, 6), 3, 2_000_000, 500, 60, 3, 5);
+            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 260, List.of(2, 6), 3, 2_000_000, 500, 60, 3, 5, 5);
 
     /** Repetitions for quick checks during development. */
-    static final Effort QUICK = new Effort(12, 3, 2, 1024, 10, 0, 5, 2, 60, List.of(2, 6), 1, 1_000_000, 50, 20, 1, 1);
+    static final Effort QUICK =
+            new Effort(12, 3, 2, 1024, 10, 0, 5, 2, 60, List.of(2, 6), 1, 1_000_000, 50, 20, 1, 1, 1);
 
     /** Repetitions within one round of a comparison of two builds. */
-    static final Effort COMPARISON = new Effort(4, 3, 3, 256, 10, 0, 2, 1, 60, List.of(6), 1, 1_000_000, 50, 20, 1, 1);
+    static final Effort COMPARISON =
+            new Effort(4, 3, 3, 256, 10, 0, 2, 1, 60, List.of(6), 1, 1_000_000, 50, 20, 1, 1, 1);
 }

@@ -24,7 +24,7 @@ $(OUT)/round_trips: round_trips.c arguments.h clock.h | $(OUT)
 $(OUT)/corners: corners.c | $(OUT)
 	$(c_compile) -o $@ $<
 
-$(OUT)/solver: solver.c arguments.h | $(OUT)
+$(OUT)/solver: solver.c arguments.h clock.h | $(OUT)
 	$(c_compile) -o $@ $<
 
 $(OUT)/ep: ep.c arguments.h clock.h | $(OUT)
