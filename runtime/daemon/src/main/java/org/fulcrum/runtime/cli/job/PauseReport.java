@@ -140,8 +140,10 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
         }
     }
 
-    private static boolean mayRunSoon(Entry entry, List<JobRow> rows) {
+    /** In the last step of its resume, a job is listed as moving. */
+    static boolean mayRunSoon(Entry entry, List<JobRow> rows) {
         return entry.state.equals(JobRow.UNREACHABLE)
+                || entry.state.equals(JobRow.MOVING)
                 || entry.state.equals(JobRow.STORED)
                         && rows.stream()
                                 .anyMatch(row -> row.id().equals(entry.id)
@@ -165,7 +167,7 @@ public record PauseReport(List<Entry> jobs, List<String> gaps) {
             Pauses pauses = byJob.get(row.id());
             boolean isStillStored = pauses != null && pauses.isStored && image != null;
             if (pauses != null && (isStillStored || !pauses.isOfEarlierOrder)) {
-                if (isStillStored) {
+                if (isStillStored || pauses.isStored && row.state().equals(JobRow.MOVING)) {
                     pauses.countUntil(row.ended() == null ? now : Instant.parse(row.ended()));
                 }
                 entries.add(new Entry(

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.cli.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -79,6 +80,14 @@ class PauseReportTest {
         move(300, ID, Job.STORAGE, "n3", 1_000, 1_000);
         assertEquals(List.of("slurm/6_2 n1 65.0"), report(RUNNING));
         assertEquals(List.of("slurm/6_2 n1 65.0"), report(STORED));
+    }
+
+    @Test
+    void jobInTheLastStepOfItsResumeIsStillPausedAndAwaited() {
+        move(100, ID, "n1", Job.STORAGE, 2_000, 2_000);
+        assertEquals(List.of("slurm/6_2 n1 502.0"), report("state: moving, home: n3"));
+        PauseReport.Entry entry = new PauseReport.Entry(ID, ID, "ann", "n1", 2, JobRow.MOVING, "n3", "", false);
+        assertTrue(PauseReport.mayRunSoon(entry, List.of()));
     }
 
     @Test
