@@ -17,7 +17,7 @@ import org.fulcrum.lab.Lab;
  * between home and away within seconds, so that the machine's drift cancels.
  */
 final class RankBench {
-    private static final String OLD_RELEASE = "0.3";
+    private static final String OLD_RELEASE = "0.4";
     private static final int CELLS_FOR_20_MB = 25;
     private static final int CELLS_FOR_200_MB = 66;
     private static final int TRIPS_PER_JOB = 4;

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.fulcrum.postal.mailbox.Address;
@@ -227,6 +228,12 @@ public final class Mailboxes {
                     mailbox.seal();
                     observer.sealed(file);
                 }));
+    }
+
+    static boolean isSealed(Path file) {
+        AtomicBoolean isSealed = new AtomicBoolean();
+        useMailbox(file, mailbox -> isSealed.set(mailbox.isSealed()));
+        return isSealed.get();
     }
 
     /** Opens the mailbox again, because the process continues on this node after a cancelled move. */

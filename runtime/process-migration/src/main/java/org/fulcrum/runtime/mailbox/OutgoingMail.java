@@ -22,8 +22,8 @@ final class OutgoingMail implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingMail.class);
 
     /**
-     * First pause before a new search for the receiver, in milliseconds. Each further pause is twice as long, up to
-     * {@link #MAX_PAUSE_MILLIS}.
+     * First pause before a new search for the receiver, in milliseconds. Each further pause is a quarter longer, up to
+     * {@link #MAX_PAUSE_MILLIS}. So the sender finds the receiver soon after a migration of any length.
      */
     private static final long FIRST_PAUSE_MILLIS = 1;
 
@@ -72,7 +72,7 @@ final class OutgoingMail implements AutoCloseable {
                 if (!hasExpressFailed) {
                     notifications.set(0);
                 }
-                pause = carried ? FIRST_PAUSE_MILLIS : Math.min(2 * pause, MAX_PAUSE_MILLIS);
+                pause = carried ? FIRST_PAUSE_MILLIS : Math.min(pause + pause / 4 + 1, MAX_PAUSE_MILLIS);
                 TimeUnit.MILLISECONDS.sleep(pause);
             }
         } catch (InterruptedException stopped) {

@@ -246,6 +246,9 @@ public final class PostOffice implements Mailboxes.Observer, AutoCloseable {
         int uid = owner.get();
         Path file = mailboxes.file(query.receiver(), uid);
         if (Files.exists(file)) {
+            if (Mailboxes.isSealed(file)) { // a stream would be refused, and its handshake would prolong the pause
+                return MailboxLocation.elsewhere(nodeName);
+            }
             String token = server.issueToken(Frames.PURPOSE_MAIL, query.senderNode(), TOKEN_LIFE_MILLIS, stream -> {
                 SocketBytes bytes = new SocketBytes(stream);
                 try {

@@ -83,7 +83,7 @@ record MovePerformer(
         Examination.Result examined = examination.examineMove(process, node, progress.id(), order);
         List<Reason> reasons = examined.verdict().reasons();
         if (examined.verdict().possible() && examined.reservation().isPresent()) {
-            return moves.toHost(process, examined.reservation().get(), progress);
+            return moves.toHost(process, examined.reservation().get(), examined.files(), progress);
         }
         process.endMove();
         return reasons.stream().anyMatch(Finding.ENDED::causes)

@@ -282,7 +282,7 @@ public final class NodeEngine<J extends JobEngine> implements Engine {
     @Override
     public long missingFileBytes(int pid, String node) {
         try {
-            return fileComparisons.missingBytes(processes.get(pid), node, false);
+            return fileComparisons.compare(processes.get(pid), node, false).missingBytes();
         } catch (OperatorException ended) {
             return 0;
         }

@@ -36,6 +36,7 @@ import org.fulcrum.runtime.platform.HomecomingCause;
 import org.fulcrum.runtime.security.ClusterKey;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
+import org.fulcrum.runtime.wire.MissingFiles;
 import org.fulcrum.runtime.wire.StreamServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -192,7 +193,11 @@ final class WarmUp implements AutoCloseable {
             ManagedProcess.Away away = process.away();
             MoveResult result = node.equals(HOME) && away != null
                     ? moves.toHome(process, away, progress)
-                    : moves.toHost(process, reserve(), progress);
+                    : moves.toHost(
+                            process,
+                            reserve(),
+                            MissingFiles.identities(ProcFs.mappings(idler.pid()), hashes),
+                            progress);
             if (!(result instanceof MoveResult.Moved moved)) {
                 throw new IOException(result.describe());
             }

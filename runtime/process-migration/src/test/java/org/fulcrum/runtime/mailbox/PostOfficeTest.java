@@ -108,6 +108,20 @@ class PostOfficeTest {
     }
 
     @Test
+    void senderGetsNoTicketWhileReceiverIsFrozen() throws Exception {
+        MailNodes.Node node = node("b");
+        MailFixture.createFile(node.file(RECEIVER), RECEIVER);
+        ProcessKey key = new ProcessKey("b", RECEIVER.pid());
+        MailboxQuery query = new MailboxQuery(SENDER, RECEIVER, "a", USER, Identity.node("a", "a"));
+
+        node.mailboxes.seal(key, USER);
+        assertEquals(MailboxLocation.elsewhere("b"), node.ask("b", query));
+
+        node.mailboxes.unseal(key, USER);
+        assertEquals(MailboxLocation.Code.HERE, node.ask("b", query).code());
+    }
+
+    @Test
     void messagesFollowReceiverToAnotherNode() throws Exception {
         Path sender = node("a").file(SENDER);
         Path receiver = node("b").file(RECEIVER);

@@ -118,7 +118,7 @@ public final class HeadlineCharts {
                 Better.LOWER,
                 List.of(
                         value("rank of LAMMPS, 20 MB", small),
-                        baseline("the same with release 0.3", small),
+                        baseline("the same with release 0.4", small),
                         new Bar("paper, Table 2: rank of EP, 17 MB", 60, "ms", BarChart.Source.OTHER),
                         value("rank of LAMMPS, 200 MB", large),
                         baseline("sending 200 MB over TCP", large),

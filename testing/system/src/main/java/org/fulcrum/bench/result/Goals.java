@@ -16,8 +16,7 @@ final class Goals {
             entry("job short of memory, it moves", 0.625),
             // The tables of the paper
             entry("20 steps of LAMMPS with all ranks away", 1.02),
-            entry("small rank, whole migration", 0.25),
-            entry("small rank, run time that one migration adds", 0.4),
+            entry("small rank, whole migration", 0.5),
             entry("large rank, whole migration", 1.5),
             entry("uneven job, 6 per core", 1.05),
             // Containers

@@ -31,8 +31,9 @@ public record MpiPlan(List<Migration> migrations, double speedup, double costSec
     /** Returns the plan that saves the most time, if the job runs for {@code remainingSeconds} without it. */
     static MpiPlan best(RankMapping current, double remainingSeconds) {
         JobModel job = current.job;
-        MpiPlan nearby = of(LocalSearch.improve(job, job.current), current.seconds());
-        MpiPlan grouped = of(LocalSearch.improve(job, RankGroups.placement(job)), current.seconds());
+        double seconds = current.seconds();
+        MpiPlan nearby = of(LocalSearch.improve(job, job.current), seconds);
+        MpiPlan grouped = of(LocalSearch.improve(job, RankGroups.placement(job)), seconds);
         boolean savesMore = grouped.savedSeconds(remainingSeconds) - grouped.costSeconds
                 > nearby.savedSeconds(remainingSeconds) - nearby.costSeconds;
         return savesMore && grouped.speedup > MIN_ADVANTAGE * nearby.speedup ? grouped : nearby;

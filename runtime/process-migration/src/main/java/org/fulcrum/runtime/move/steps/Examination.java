@@ -27,6 +27,7 @@ import org.fulcrum.runtime.move.rules.Peers;
 import org.fulcrum.runtime.move.rules.Preflight;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.fulcrum.runtime.move.rules.WithheldCpuVariable;
+import org.fulcrum.runtime.platform.FileIdentity;
 import org.fulcrum.runtime.platform.KernelFeature;
 import org.fulcrum.runtime.precopy.WriteSampler;
 
@@ -66,8 +67,9 @@ public final class Examination {
      *
      * @param verdict whether the process can move, with reasons
      * @param reservation answer of the target node; empty if the target node was not asked
+     * @param files the mapped files that the target node may replace by its own copies
      */
-    public record Result(Verdict verdict, Optional<Reservation.Reply> reservation) {}
+    public record Result(Verdict verdict, Optional<Reservation.Reply> reservation, List<FileIdentity> files) {}
 
     /**
      * Returns whether a process could move to a node. If {@code node} is empty, checks only the process itself.
@@ -131,7 +133,8 @@ public final class Examination {
         if (node.isPresent() && node.get().equals(process.node())) {
             reasons.add(Finding.THERE_ALREADY.blocker("it is on " + node.get() + " already"));
         } else if (node.isPresent() && !node.get().equals(nodeName)) {
-            long bytes = findings.bytes() + missingFileBytes(process, node.get(), reasons);
+            long bytes = findings.bytes()
+                    + missingFileBytes(process, node.get(), files.compare(process, node.get(), true), reasons);
             reasons.addAll(
                     reserve(process, node.get(), 0, bytes, MoveOrder.PLAIN).reasons());
             return verdict(reasons, bytes);
@@ -159,12 +162,13 @@ public final class Examination {
             reasons.add(privilegedReason(process, order.motive().isPresent() || !peers.isInLocalSite(node)));
         }
         if (reasons.stream().anyMatch(r -> r.severity() == Reason.Severity.BLOCKER)) {
-            return new Result(verdict(reasons, findings.bytes()), Optional.empty());
+            return new Result(verdict(reasons, findings.bytes()), Optional.empty(), List.of());
         }
-        long bytes = findings.bytes() + missingFileBytes(process, node, reasons);
+        FileComparisons.Comparison compared = files.compare(process, node, true);
+        long bytes = findings.bytes() + missingFileBytes(process, node, compared, reasons);
         Reservation.Reply reservation = reserve(process, node, moveId, bytes, order);
         reasons.addAll(reservation.reasons());
-        return new Result(verdict(reasons, bytes), Optional.of(reservation));
+        return new Result(verdict(reasons, bytes), Optional.of(reservation), compared.files());
     }
 
     private static Reason privilegedReason(ManagedProcess process, boolean forbidsMove) {
@@ -174,8 +178,9 @@ public final class Examination {
     }
 
     /** Returns the size of the mapped files that a move adds to the memory of a process, and adds a note about them. */
-    private long missingFileBytes(ManagedProcess process, String node, List<Reason> reasons) {
-        long bytes = files.missingBytes(process, node, true);
+    private static long missingFileBytes(
+            ManagedProcess process, String node, FileComparisons.Comparison compared, List<Reason> reasons) {
+        long bytes = compared.missingBytes();
         if (bytes >= NOTABLE_FILE_BYTES) {
             reasons.add(Reason.note(
                     "missing-files",

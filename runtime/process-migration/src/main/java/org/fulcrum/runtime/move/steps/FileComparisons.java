@@ -43,6 +43,14 @@ public final class FileComparisons {
 
     private record NodeFile(String node, SiteUser user, String stamp) {}
 
+    /**
+     * The result of a comparison.
+     *
+     * @param files the mapped files that a host may replace by its own copies
+     * @param missingBytes size of the mapped files that a move would transfer
+     */
+    public record Comparison(List<FileIdentity> files, long missingBytes) {}
+
     public FileComparisons(FileHashes hashes, Peers peers, String site) {
         this.site = site;
         this.hashes = hashes;
@@ -50,32 +58,36 @@ public final class FileComparisons {
     }
 
     /**
-     * Returns how many bytes of mapped files a move to a node would transfer.
+     * Compares the mapped files of a process with those of a node.
      *
      * @param awaitHashes whether to ask again for up to 1 s while hashes are being computed
      */
-    public long missingBytes(ManagedProcess process, String node, boolean awaitHashes) {
+    public Comparison compare(ManagedProcess process, String node, boolean awaitHashes) {
         List<Vma> mappings;
         List<Vma> comparable;
         try {
             mappings = ProcFs.mappings(process.pid());
             comparable = FileWatches.of(process.pid()).comparable(mappings);
         } catch (IOException ended) {
-            return 0;
+            return new Comparison(List.of(), 0);
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         Set<String> same = new HashSet<>();
         SiteUser user = new SiteUser(site, process.uid(), process.gid());
-        while (compare(node, user, MissingFiles.identities(comparable, hashes), same, deadline)
+        List<FileIdentity> files = MissingFiles.identities(comparable, hashes);
+        while (compare(node, user, files, same, deadline)
                 && awaitHashes
                 && deadline - System.nanoTime() > RETRY_NANOS) {
             LockSupport.parkNanos(RETRY_NANOS);
+            files = MissingFiles.identities(comparable, hashes);
         }
-        return MissingFiles.wholeMappings(process.pid(), mappings, MissingFiles.unknownPaths(mappings, same))
-                .values()
-                .stream()
-                .mapToLong(Long::longValue)
-                .sum();
+        long missingBytes =
+                MissingFiles.wholeMappings(process.pid(), mappings, MissingFiles.unknownPaths(mappings, same))
+                        .values()
+                        .stream()
+                        .mapToLong(Long::longValue)
+                        .sum();
+        return new Comparison(files, missingBytes);
     }
 
     /** Adds the paths of the files that a node has to {@code same}. Returns true if a file is undecided. */

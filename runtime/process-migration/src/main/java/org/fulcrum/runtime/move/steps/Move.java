@@ -65,13 +65,14 @@ public final class Move {
         target.connect();
         passed(MoveStep.CONNECT);
         MoveTarget.Preparation preparation = target.prepare();
+        source.connectPages(preparation.pages());
         target.anticipate();
         passed(MoveStep.PREPARE);
         return preparation;
     }
 
     private ProcessImage copy(MoveTarget.Preparation preparation) throws MoveFailed {
-        source.connectPages(preparation.pages());
+        source.awaitPagesConnected();
         passed(MoveStep.CONNECT_PAGES);
 
         source.copyWhileRunning(preparation.pages());

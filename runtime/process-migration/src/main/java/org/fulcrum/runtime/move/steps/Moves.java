@@ -1,9 +1,11 @@
 package org.fulcrum.runtime.move.steps;
 
+import java.util.List;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.move.process.HostLink;
 import org.fulcrum.runtime.move.process.ManagedProcess;
 import org.fulcrum.runtime.move.rules.Reservation;
+import org.fulcrum.runtime.platform.FileIdentity;
 
 /**
  * Chooses the source, the target and the commit of a {@link Move}, and carries the move out. Thread-safe.
@@ -13,9 +15,14 @@ import org.fulcrum.runtime.move.rules.Reservation;
  * @param events receives the events of new bodies
  */
 public record Moves(MoveContext context, String streamAddress, HostLink.Events events) {
-    /** Moves a process to the node that has made a reservation for the process. */
-    public MoveResult toHost(ManagedProcess process, Reservation.Reply reservation, MoveProgress progress) {
-        NewBody body = new NewBody(process, reservation, events, progress, context);
+    /**
+     * Moves a process to the node that has made a reservation for the process.
+     *
+     * @param files the mapped files that the node may replace by its own copies; all others travel
+     */
+    public MoveResult toHost(
+            ManagedProcess process, Reservation.Reply reservation, List<FileIdentity> files, MoveProgress progress) {
+        NewBody body = new NewBody(process, reservation, files, events, progress, context);
         ManagedProcess.Away away = process.away();
         if (away == null) {
             HomeSource source = new HomeSource(process, progress, context);

@@ -44,6 +44,7 @@ final class NewBody implements MoveTarget {
 
     private final ManagedProcess process;
     private final Reservation.Reply reservation;
+    private final List<FileIdentity> mappedFiles;
     private final HostLink.Events events;
     private final MoveProgress progress;
     private final MoveContext context;
@@ -59,11 +60,13 @@ final class NewBody implements MoveTarget {
     NewBody(
             ManagedProcess process,
             Reservation.Reply reservation,
+            List<FileIdentity> mappedFiles,
             HostLink.Events events,
             MoveProgress progress,
             MoveContext context) {
         this.process = process;
         this.reservation = reservation;
+        this.mappedFiles = mappedFiles;
         this.events = events;
         this.progress = progress;
         this.context = context;
@@ -96,7 +99,6 @@ final class NewBody implements MoveTarget {
         ManagedProcess.Away away = process.away();
         Identity source =
                 away == null ? context.server().self() : context.server().holderAt(away.link().stream());
-        List<FileIdentity> files = fileIdentities();
         progress.phase(MovePhase.BUILD);
         long rawLeadNanos = Clocks.rawLeadNanos();
         if (away != null) {
@@ -119,7 +121,7 @@ final class NewBody implements MoveTarget {
                 now.boot(),
                 rawLeadNanos,
                 process.epoch() + 1,
-                files,
+                mappedFiles,
                 vdso,
                 processors,
                 source);
@@ -189,9 +191,7 @@ final class NewBody implements MoveTarget {
 
     @Override
     public TargetFiles unchanged(TargetFiles files) throws MoveFailed {
-        Set<String> stamps = Objects.requireNonNull(request).files().stream()
-                .map(FileIdentity::stamp)
-                .collect(Collectors.toSet());
+        Set<String> stamps = mappedFiles.stream().map(FileIdentity::stamp).collect(Collectors.toSet());
         List<String> missing = new ArrayList<>(files.missing());
         fileIdentities().stream()
                 .filter(file -> !stamps.contains(file.stamp()))

@@ -66,6 +66,11 @@ final class FakeMove {
         }
 
         @Override
+        public void awaitPagesConnected() throws MoveFailed {
+            attempt("awaitPagesConnected");
+        }
+
+        @Override
         public void freeze() throws MoveFailed {
             attempt("freeze");
         }

@@ -34,8 +34,8 @@ class MoveTest {
         assertEquals(points, move.events.stream().filter(points::contains).toList());
         move.events.removeAll(points);
         assertEquals(
-                "connect prepare connectPages freeze capture examine receiveImage sendPages receivePages"
-                        + " awaitPagesSent complete start reserve record park switchOver release"
+                "connect prepare connectPages awaitPagesConnected freeze capture examine receiveImage"
+                        + " sendPages receivePages awaitPagesSent complete start reserve record park switchOver release"
                         + " closeSource closeTarget",
                 String.join(" ", move.events));
         assertEquals(FakeMove.BYTES, move.progress.cost().bytes());
@@ -63,6 +63,7 @@ class MoveTest {
     @ValueSource(
             strings = {
                 "connectPages",
+                "awaitPagesConnected",
                 "freeze",
                 "capture",
                 "examine",
