@@ -206,6 +206,9 @@ public final class MpiPlanner {
             if (speedup < PlanCheck.FASTER) {
                 backoff.wasNotTheCause(ended.before().placement());
             }
+            if (speedup < PlanCheck.HARMFUL_UNDO) {
+                backoff.undoWasHarmful();
+            }
             return Optional.empty();
         }
         MpiPlan undo = ended.undo(after);

@@ -12,6 +12,8 @@ final class PlanBackoff {
     /** Each further failure multiplies the waiting time by 4, at most this often. */
     private static final int MAX_STEPS = 5;
 
+    private static final int MAX_EXCUSED_FAILURES = 2;
+
     /** Factor by which a plan must promise more than a failed one, to be tried before the waiting time is over. */
     private static final double HIGHER_PROMISE = 1.2;
 
@@ -34,6 +36,13 @@ final class PlanBackoff {
     /** Allows an undone placement again, after the waiting time. */
     void wasNotTheCause(List<String> placement) {
         undonePlacements.remove(placement);
+    }
+
+    /** Ends the waiting time. After several failures it stays, because a job with phases could oscillate. */
+    void undoWasHarmful() {
+        if (failures <= MAX_EXCUSED_FAILURES) {
+            untilMillis = Long.MIN_VALUE;
+        }
     }
 
     void helped() {

@@ -21,6 +21,10 @@ record PlanCheck(MpiPlan plan, JobProfile before, List<MpiPlan.Migration> done, 
     private static final double CLEARLY_SLOWER = 0.8;
 
     private static final double CLEARLY_FASTER = 1.15;
+
+    /** An undo that keeps less of the speed shows that the plan was good, and that the job itself had slowed down. */
+    static final double HARMFUL_UNDO = 1 / CLEARLY_FASTER;
+
     private static final int LONG_SAMPLES = 8;
     private static final long TIMEOUT_MILLIS = 120_000;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -93,13 +94,43 @@ class MpiPlannerTest {
     @Test
     void planIsTriedAgainIfItsUndoBringsNoSpeedBack() {
         SimulatedJob job = SimulatedJob.of("n1,n1", "2,2", 2);
-        job.hiddenSeconds = _ -> job.migrations > 0 ? 0.05 : 0;
+        job.hiddenSeconds = _ -> job.migrations > 0 ? 0.5 : 0;
+        job.messagesPerStep = 20;
         job.run(60);
+        assertEquals(2, job.migrations);
         assertTrue(job.planner.outcomes().getFirst().undone());
 
         job.hiddenSeconds = _ -> 0;
         job.run(700);
         assertEquals(List.of(3, Set.of("n1", "n2")), List.of(job.migrations, Set.copyOf(job.placement)));
+    }
+
+    /** LAMMPS needs a third more time per step as soon as its crystal has warmed up. */
+    @Test
+    void planReturnsAtOnceIfTheJobItselfHadSlowedDown() {
+        SimulatedJob job = SimulatedJob.of("n1,n1,n2,n2", "3,3,1,1", 2);
+        while (job.migrations == 0) {
+            job.run(1);
+        }
+        job.work = SimulatedJob.seconds("6,6,2,2");
+        job.run(40);
+
+        assertEquals(
+                List.of(true, false),
+                job.planner.outcomes().stream()
+                        .map(MpiJobStatus.Outcome::undone)
+                        .toList());
+        assertEquals(0.04, job.stepSeconds(), 1e-9);
+    }
+
+    @Test
+    void jobThatSlowsDownAfterEachPlanDoesNotOscillate() {
+        SimulatedJob job = SimulatedJob.of("n1,n1", "2,2", 2);
+        for (int second = 0; second < 500; second++) {
+            Arrays.fill(job.work, 1e-4 * Math.pow(3, job.migrations));
+            job.run(1);
+        }
+        assertEquals(6, job.migrations);
     }
 
     @Test
