@@ -18,11 +18,19 @@ final class LocalSearch {
     /** Max number of nodes with peers to which a rank tries to go. */
     private static final int MAX_PEER_NODES = 3;
 
-    /** Max number of compared changes, which bounds the time of a search. */
-    private static final int MAX_TRIES = 400_000;
+    /** Number of compared changes after which a search ends, provided that each rank has had its turn. */
+    private static final int MAX_TRIES = 100_000;
 
     private final RankMapping mapping;
     private final JobModel job;
+
+    /**
+     * Numbers of visits, by node and by rank. A rank tries a node again only after one of the two nodes has changed.
+     */
+    private final int[] lastChange;
+
+    private final int[] lastVisit;
+    private int visits;
     private double slowestSeconds;
     private int tries;
 
@@ -32,6 +40,8 @@ final class LocalSearch {
     private LocalSearch(RankMapping mapping) {
         this.mapping = mapping;
         job = mapping.job;
+        lastChange = new int[job.nodes.size()];
+        lastVisit = new int[job.size()];
     }
 
     /** Returns the best placement that the search reaches from this one. */
@@ -47,13 +57,17 @@ final class LocalSearch {
     private boolean tryAllRanks() {
         slowestSeconds = mapping.seconds();
         boolean hasChanged = false;
-        for (int rank = 0; rank < job.size() && tries < MAX_TRIES; rank++) {
+        for (int rank = 0; rank < job.size() && (tries < MAX_TRIES || visits < job.size()); rank++) {
             int from = mapping.nodeOf(rank);
             Change best = new Change(from, RankMapping.NONE, MIN_GAIN);
             for (int node : targets(rank)) {
-                best = bestChange(rank, node, best);
+                if (Math.max(lastChange[from], lastChange[node]) >= lastVisit[rank]) {
+                    best = bestChange(rank, node, best);
+                }
             }
+            lastVisit[rank] = ++visits;
             if (best.node != from) {
+                lastChange[from] = lastChange[best.node] = visits;
                 mapping.move(rank, best.node);
                 if (best.partner != RankMapping.NONE) {
                     mapping.move(best.partner, from);
