@@ -124,11 +124,7 @@ public final class MpiBalancing {
         site.stream()
                 .filter(row -> row.name().equals(inputs.self()))
                 .forEach(own -> nodes.add(NodeViews.knownNode(own)));
-        PeerEstimates estimates = inputs.estimates();
-        return new MpiPlanner.Cluster(
-                nodes,
-                inputs.parameters().get(),
-                (process, node) -> estimates.refused(process, node) || estimates.hasSpeedHold(process));
+        return new MpiPlanner.Cluster(nodes, inputs.parameters().get(), inputs.estimates()::forbidsSpeedMove);
     }
 
     /** Returns the MPI jobs that have one of these processes as a rank. Asks the node of their planner. */

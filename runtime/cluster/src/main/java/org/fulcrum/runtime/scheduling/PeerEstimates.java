@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
@@ -18,7 +19,9 @@ import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SentProcesses;
 import org.fulcrum.runtime.core.balance.Trust;
 import org.fulcrum.runtime.core.gossip.MemberTable;
+import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Reservation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's estimates about other nodes, as input for decisions. The reports of the other nodes are corrected in two
@@ -134,6 +137,31 @@ public final class PeerEstimates {
      */
     synchronized void addObservation(String node, double promised, double observed) {
         trust.addObservation(node, promised, observed, clockMillis.getAsLong());
+    }
+
+    /** Stores why an automatic migration has not succeeded, so that it is not tried again too soon. */
+    synchronized void addFailure(String process, String node, @Nullable MoveResult result, @Nullable Throwable failed) {
+        if (result instanceof MoveResult.Refused refusal) {
+            Optional<Reason> ofProcess = refusal.reasons().stream()
+                    .filter(Reservation::dependsOnlyOnProcess)
+                    .findFirst();
+            if (ofProcess.isEmpty()) {
+                addRefusal(process, node, refusal);
+            } else if (Finding.HELD.causes(ofProcess.get())) {
+                addSpeedHold(process, refusal.describe());
+            } else {
+                addStayReason(process, ofProcess.get().text());
+            }
+        } else if (!(result instanceof MoveResult.Ended)) {
+            addRefusal(process, node, failed == null ? "" : String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /** Returns whether an earlier failure forbids a migration that should only make a process faster. */
+    boolean forbidsSpeedMove(String process, String node) {
+        return refused(process, node)
+                || hasSpeedHold(process)
+                || stayReason(process).isPresent();
     }
 
     /** Stores that a node has refused a process. A refusal because of load ends as soon as newer figures are known. */

@@ -12,7 +12,6 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.mpi.RankSample;
 import org.fulcrum.runtime.core.mpi.MpiPlan;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.rules.Reservation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,14 +71,7 @@ record PlanExecution(BalanceInputs inputs, MoveOrders moves) {
                 process,
                 migration.rank().node(),
                 why);
-        if (result instanceof MoveResult.Refused refused
-                && refused.reasons().stream().anyMatch(Reservation::dependsOnlyOnProcess)) {
-            inputs.estimates().addSpeedHold(process, why);
-        } else if (result instanceof MoveResult.Refused refused) {
-            inputs.estimates().addRefusal(process, migration.to(), refused);
-        } else {
-            inputs.estimates().addRefusal(process, migration.to(), why);
-        }
+        inputs.estimates().addFailure(process, migration.to(), result, failed);
         return false;
     }
 }

@@ -13,7 +13,6 @@ import java.util.random.RandomGenerator;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
-import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.AdmissionRule;
@@ -27,7 +26,6 @@ import org.fulcrum.runtime.core.balance.SiteRules;
 import org.fulcrum.runtime.core.balance.Situation;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.log.LogEvent;
-import org.fulcrum.runtime.move.rules.Finding;
 import org.fulcrum.runtime.move.rules.Reservation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -216,30 +214,8 @@ public final class Steering {
         leaving.remove(decision.process());
         if (result instanceof MoveResult.Moved) {
             paceFeedback.schedule(decision.process(), decision.to());
-            return;
-        }
-        if (result instanceof MoveResult.Refused refused) {
-            storeRefusal(decision, refused);
-        } else if (!(result instanceof MoveResult.Ended)) {
-            inputs.estimates()
-                    .addRefusal(
-                            decision.process(),
-                            decision.to(),
-                            failed == null ? "" : String.valueOf(failed.getMessage()));
-        }
-    }
-
-    private void storeRefusal(Decision decision, MoveResult.Refused refused) {
-        Optional<Reason> processReason = refused.reasons().stream()
-                .filter(Reservation::dependsOnlyOnProcess)
-                .findFirst();
-        if (processReason.filter(Finding.HELD::causes).isPresent()) {
-            inputs.estimates().addSpeedHold(decision.process(), refused.describe());
-        } else if (processReason.isPresent()) {
-            inputs.estimates()
-                    .addStayReason(decision.process(), processReason.get().text());
         } else {
-            inputs.estimates().addRefusal(decision.process(), decision.to(), refused);
+            inputs.estimates().addFailure(decision.process(), decision.to(), result, failed);
         }
     }
 
