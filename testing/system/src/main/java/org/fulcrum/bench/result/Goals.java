@@ -19,6 +19,8 @@ final class Goals {
             entry("small rank, whole migration", 0.5),
             entry("large rank, whole migration", 1.5),
             entry("uneven job, 6 per core", 1.05),
+            // Load balancing of MPI jobs
+            entry("LAMMPS with an uneven domain", 0.85),
             // Containers
             entry("pause in Apptainer, less one mount", 2.0),
             entry("later checkpoint of a job in Apptainer", 1.3),
