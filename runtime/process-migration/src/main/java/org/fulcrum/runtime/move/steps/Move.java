@@ -64,14 +64,13 @@ public final class Move {
     private MoveTarget.Preparation prepare() throws MoveFailed {
         target.connect();
         passed(MoveStep.CONNECT);
-        MoveTarget.Preparation preparation = target.prepare();
-        source.connectPages(preparation.pages());
-        target.anticipate();
-        passed(MoveStep.PREPARE);
-        return preparation;
+        return target.prepare();
     }
 
     private ProcessImage copy(MoveTarget.Preparation preparation) throws MoveFailed {
+        source.connectPages(preparation.pages());
+        target.anticipate();
+        passed(MoveStep.PREPARE);
         source.awaitPagesConnected();
         passed(MoveStep.CONNECT_PAGES);
 

@@ -45,7 +45,7 @@ class MoveTest {
     @EnumSource
     void failureAtFaultPointLeavesOneCopy(FaultPoint point) {
         String expected = switch (point) {
-            case DEPART_CONNECTED, DEPART_PREPARED -> DISCARD;
+            case DEPART_CONNECTED -> DISCARD;
             case DEPART_COMMITTED, DEPART_PARKED, ONWARD_COMMITTED, RETURN_COMMITTED -> KEEP;
             default -> ROLLBACK;
         };
