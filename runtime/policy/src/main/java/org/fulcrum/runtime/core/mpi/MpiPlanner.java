@@ -160,6 +160,8 @@ public final class MpiPlanner {
             decision = promise + ", but the job has not run long enough to pay for that.";
         } else if (backoff.forbids(plan, job.profile.placement(), nowMillis)) {
             decision = promise + ", but a similar plan has not helped.";
+        } else if (backoff.reversesRecentPlan(plan, nowMillis)) {
+            decision = promise + ", but that is too little to reverse a recent plan.";
         } else if (!parameters.automation().movesProcesses()) {
             decision = promise + ", but that needs `fulcrum policy automation=full`.";
         } else {
@@ -182,6 +184,9 @@ public final class MpiPlanner {
         settledMillis = nowMillis + parameters.residencyMillis();
         history.clear();
         decision = "Fulcrum is measuring the job again.";
+        if (!plan.isUndo()) {
+            backoff.migrated(done, nowMillis);
+        }
         if (!plan.isUndo() && done.isEmpty()) {
             backoff.failed(plan, false, nowMillis);
         } else if (!done.isEmpty()) {

@@ -134,6 +134,23 @@ class MpiPlannerTest {
     }
 
     @Test
+    void rankDoesNotChaseAProgramThatGivesWayToEachPlan() {
+        SimulatedJob job = SimulatedJob.of("n1,n2", "2,2", 3);
+        job.cores.put("n2", 2.0);
+        job.stayingRanks.add(1);
+        job.cores.put("n1", 1.6);
+        job.cores.put("n3", 1.6);
+        job.strangers.put("n2", 1.0);
+        for (int second = 0; second < 500; second++) {
+            job.strangers.put("n1", 0.0);
+            job.strangers.put("n3", 0.0);
+            job.strangers.put(job.placement.getFirst(), second % 30 < 15 ? 0 : 0.9);
+            job.run(1);
+        }
+        assertEquals(1, job.migrations);
+    }
+
+    @Test
     void halfOfASwapIsUndoneAndTheSwapIsTriedAgain() {
         SimulatedJob job = SimulatedJob.of("n1,n1,n2,n2", "4,4,2,2", 2);
         double first = job.stepSeconds();
