@@ -75,7 +75,7 @@ public final class FileComparisons {
         Set<String> same = new HashSet<>();
         SiteUser user = new SiteUser(site, process.uid(), process.gid());
         List<FileIdentity> files = MissingFiles.identities(comparable, hashes);
-        while (compare(node, user, files, same, deadline)
+        while (findCopies(node, user, files, same, deadline)
                 && awaitHashes
                 && deadline - System.nanoTime() > RETRY_NANOS) {
             LockSupport.parkNanos(RETRY_NANOS);
@@ -91,7 +91,7 @@ public final class FileComparisons {
     }
 
     /** Adds the paths of the files that a node has to {@code same}. Returns true if a file is undecided. */
-    private boolean compare(String node, SiteUser user, List<FileIdentity> files, Set<String> same, long deadline) {
+    private boolean findCopies(String node, SiteUser user, List<FileIdentity> files, Set<String> same, long deadline) {
         Deque<FileIdentity> unknown = new ArrayDeque<>();
         for (FileIdentity file : files) {
             if (knownCopies.contains(new NodeFile(node, user, file.stamp()))) {

@@ -76,7 +76,7 @@ public final class Move {
 
         source.copyWhileRunning(preparation.pages());
 
-        TargetFiles files = progress.hasRounds() ? target.unchanged(preparation.files()) : preparation.files();
+        TargetFiles files = target.unchanged(preparation.files());
         progress.phase(MovePhase.FREEZE);
         progress.programFrozen();
         source.freeze();

@@ -22,7 +22,7 @@ public interface MoveTarget extends AutoCloseable {
     /** Builds what the program will probably need, so that the pause has less work. Follows {@link #prepare}. */
     default void anticipate() throws MoveFailed {}
 
-    /** Returns the files of the target without those that have changed at home since {@link #prepare}. */
+    /** Returns the files of the target without those that have changed at home since they were compared. */
     default TargetFiles unchanged(TargetFiles files) throws MoveFailed {
         return files;
     }

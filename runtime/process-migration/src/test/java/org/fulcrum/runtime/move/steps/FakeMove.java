@@ -120,6 +120,12 @@ final class FakeMove {
         }
 
         @Override
+        public TargetFiles unchanged(TargetFiles files) throws MoveFailed {
+            attempt("unchanged");
+            return files;
+        }
+
+        @Override
         public void receiveImage(CapturedProcess captured) throws MoveFailed {
             attempt("receiveImage");
         }

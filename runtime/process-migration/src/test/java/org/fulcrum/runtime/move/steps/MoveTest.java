@@ -34,7 +34,7 @@ class MoveTest {
         assertEquals(points, move.events.stream().filter(points::contains).toList());
         move.events.removeAll(points);
         assertEquals(
-                "connect prepare connectPages awaitPagesConnected freeze capture examine receiveImage"
+                "connect prepare connectPages awaitPagesConnected unchanged freeze capture examine receiveImage"
                         + " sendPages receivePages awaitPagesSent complete start reserve record park switchOver release"
                         + " closeSource closeTarget",
                 String.join(" ", move.events));
@@ -64,6 +64,7 @@ class MoveTest {
             strings = {
                 "connectPages",
                 "awaitPagesConnected",
+                "unchanged",
                 "freeze",
                 "capture",
                 "examine",
