@@ -175,7 +175,7 @@ public final class Node implements AutoCloseable {
             CompletableFuture.delayedExecutor(SEED_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .execute(node::warnIfAlone);
             return node;
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException | Error failed) {
             membership.close();
             throw failed;
         }
@@ -356,7 +356,7 @@ public final class Node implements AutoCloseable {
                     membership,
                     access,
                     Optional.of(new EngineParts(shared, requestServer, nodeDrain, speedMonitor, decisionLog, archive)));
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException | Error failed) {
             decisionLog.ifPresent(DecisionLog::close);
             speedMonitor.close();
             engine.stop(true);
