@@ -80,6 +80,17 @@ final class JobModel {
         return new RankSample.Peer(a.rank(), Math.max(a.messages(), b.messages()), Math.max(a.bytes(), b.bytes()));
     }
 
+    /** Returns the model of a profile on the same nodes, with the other load that {@code latest} has measured. */
+    JobModel with(JobProfile otherProfile, JobProfile latest) {
+        return new JobModel(otherProfile, PlanNodes.withOtherLoadsOf(latest, nodes), mayMove);
+    }
+
+    /** Returns the time that the job needs in a placement for what it now does in one second. */
+    double secondsIn(List<String> placement) {
+        List<String> names = nodes.stream().map(PlanNode::name).toList();
+        return new RankMapping(this, placement.stream().mapToInt(names::indexOf).toArray()).seconds();
+    }
+
     int size() {
         return current.length;
     }

@@ -51,7 +51,7 @@ public final class MpiPlanner {
     private long silentFromMillis = Long.MIN_VALUE;
     private long nextRoundMillis = Long.MIN_VALUE;
     private long settledMillis = Long.MIN_VALUE;
-    private @Nullable JobProfile beforeMigrations;
+    private @Nullable JobModel beforeMigrations;
     private @Nullable PlanCheck check;
     private String decision = "Fulcrum is still measuring the job.";
 
@@ -165,12 +165,12 @@ public final class MpiPlanner {
         } else if (!parameters.automation().movesProcesses()) {
             decision = promise + ", but that needs `fulcrum policy automation=full`.";
         } else {
-            return start(plan, job.profile, promise + ", so Fulcrum is migrating.");
+            return start(plan, job, promise + ", so Fulcrum is migrating.");
         }
         return Optional.empty();
     }
 
-    private Optional<MpiPlan> start(MpiPlan plan, JobProfile before, String why) {
+    private Optional<MpiPlan> start(MpiPlan plan, JobModel before, String why) {
         beforeMigrations = before;
         decision = why;
         return Optional.of(plan);
@@ -178,7 +178,7 @@ public final class MpiPlanner {
 
     /** Reports the end of a plan. {@code done} lists the migrations that have succeeded. */
     public void planEnded(MpiPlan plan, List<MpiPlan.Migration> done, Parameters parameters, long nowMillis) {
-        JobProfile before = Objects.requireNonNull(beforeMigrations, "no plan has started");
+        JobModel before = Objects.requireNonNull(beforeMigrations, "no plan has started");
         beforeMigrations = null;
         completeMillis = nowMillis;
         settledMillis = nowMillis + parameters.residencyMillis();
@@ -206,10 +206,11 @@ public final class MpiPlanner {
 
     private Optional<MpiPlan> judge(PlanCheck ended, JobProfile after, Parameters parameters, long nowMillis) {
         links.learnFrom(after, nowMillis);
-        double speedup = ended.speedup(after);
+        PlanCheck.Result result = ended.result(after);
+        double speedup = result.speedup();
         if (ended.plan().isUndo()) {
             if (speedup < PlanCheck.FASTER) {
-                backoff.wasNotTheCause(ended.before().placement());
+                backoff.wasNotTheCause(ended.before().profile.placement());
             }
             if (speedup < PlanCheck.HARMFUL_UNDO) {
                 backoff.undoWasHarmful();
@@ -217,7 +218,7 @@ public final class MpiPlanner {
             return Optional.empty();
         }
         MpiPlan undo = ended.undo(after);
-        boolean undoes = speedup < PlanCheck.SLOWER
+        boolean undoes = result.isSlower()
                 && parameters.automation().movesProcesses()
                 && !undo.migrations().isEmpty();
         outcomes.add(new MpiJobStatus.Outcome(ended.done().size(), ended.plan().speedup(), speedup, undoes));
@@ -225,15 +226,18 @@ public final class MpiPlanner {
             outcomes.removeFirst();
         }
         if (speedup < PlanCheck.FASTER) {
-            backoff.failed(ended.plan(), ended.isComplete(), nowMillis);
+            backoff.failed(ended.plan(), result.ranAsPlanned(), nowMillis);
         } else {
             backoff.helped();
         }
-        if (undoes && ended.isComplete()) {
+        if (undoes && result.ranAsPlanned()) {
             backoff.undone(after.placement());
         }
         return undoes
-                ? start(undo, after, "The job has become slower, so its ranks are going back.")
+                ? start(
+                        undo,
+                        ended.before().with(after, after),
+                        "The job has become slower, so its ranks are going back.")
                 : Optional.empty();
     }
 

@@ -9,7 +9,7 @@ import java.util.Set;
 /** Remembers the plans of a job, so that the planner neither repeats failed ones nor reverses recent ones. */
 final class PlanBackoff {
     private static final long AFTER_FAILURE_MILLIS = 600_000;
-    private static final long AFTER_REFUSAL_MILLIS = 10_000;
+    private static final long AFTER_DISTURBANCE_MILLIS = 10_000;
 
     /** Each further failure multiplies the waiting time by 4, at most this often. */
     private static final int MAX_STEPS = 5;
@@ -54,9 +54,9 @@ final class PlanBackoff {
                 && 2 * returning >= plan.migrations().size();
     }
 
-    /** Stores that a plan has not helped. A plan of which a part was refused gets its next attempt soon. */
-    void failed(MpiPlan plan, boolean wasComplete, long nowMillis) {
-        long millis = wasComplete ? AFTER_FAILURE_MILLIS : AFTER_REFUSAL_MILLIS;
+    /** Stores that a plan has not helped. A plan that was refused or disturbed gets its next attempt soon. */
+    void failed(MpiPlan plan, boolean ranAsPlanned, long nowMillis) {
+        long millis = ranAsPlanned ? AFTER_FAILURE_MILLIS : AFTER_DISTURBANCE_MILLIS;
         failedSpeedup = Math.max(plan.speedup(), nowMillis < untilMillis ? failedSpeedup : 0);
         untilMillis = nowMillis + (millis << 2 * Math.min(MAX_STEPS, failures++));
     }

@@ -37,6 +37,10 @@ record PlanNode(
         return bytes / linkSpeed + MESSAGE_SECONDS * messages / threads;
     }
 
+    PlanNode withOtherLoad(double cpus) {
+        return new PlanNode(name, cores, speed, cpus, roomBytes, linkSpeed, moveSpeed);
+    }
+
     /** Returns how much work the node does per second if a job uses all its CPUs. */
     double capacity() {
         return 1 / computingSeconds(Math.ceil(cores), 1, 0);

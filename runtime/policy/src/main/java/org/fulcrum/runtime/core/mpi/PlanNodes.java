@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.core.mpi;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,7 @@ final class PlanNodes {
                     node.name(),
                     node.cores(),
                     isUsual ? usualSpeed : Math.min(node.speed(), MAX_SPEED_RATIO * usualSpeed),
-                    otherLoad < MIN_OTHER_LOAD ? 0 : otherLoad,
+                    withoutSystemLoad(otherLoad),
                     roomBytes(known, parameters),
                     linkSpeeds.applyAsDouble(node.name()),
                     parameters.limits().limited(Math.max(1, known.bytesPerSecond())));
@@ -69,6 +70,22 @@ final class PlanNodes {
                 .sorted(Comparator.comparingDouble(PlanNode::capacity).reversed())
                 .limit(Math.min(MAX_FURTHER_NODES, job.ranks().size()));
         return Optional.of(Stream.concat(used.stream().map(convert), further).toList());
+    }
+
+    /**
+     * Returns the nodes with the other load that the ranks have measured. A node without ranks keeps its figure,
+     * because its report may still count a rank that has left.
+     */
+    static List<PlanNode> withOtherLoadsOf(JobProfile job, List<PlanNode> nodes) {
+        Map<String, Double> loads = new HashMap<>();
+        job.ranks().forEach(rank -> loads.putIfAbsent(rank.node(), withoutSystemLoad(rank.otherLoad())));
+        return nodes.stream()
+                .map(node -> node.withOtherLoad(loads.getOrDefault(node.name(), node.otherLoad())))
+                .toList();
+    }
+
+    private static double withoutSystemLoad(double otherLoad) {
+        return otherLoad < MIN_OTHER_LOAD ? 0 : otherLoad;
     }
 
     private static boolean isUsable(NodeView node) {

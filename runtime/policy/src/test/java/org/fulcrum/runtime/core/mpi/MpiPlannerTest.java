@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
@@ -29,6 +30,12 @@ class MpiPlannerTest {
 
     private static SimulatedJob uneven() {
         return SimulatedJob.of("n1,n1,n2,n2", "3,3,1,1", 2);
+    }
+
+    private static void runUntilFirstPlan(SimulatedJob job) {
+        for (int second = 0; second < 60 && job.migrations == 0; second++) {
+            job.run(1);
+        }
     }
 
     @ParameterizedTest
@@ -108,10 +115,8 @@ class MpiPlannerTest {
     /** LAMMPS needs a third more time per step as soon as its crystal has warmed up. */
     @Test
     void planReturnsAtOnceIfTheJobItselfHadSlowedDown() {
-        SimulatedJob job = SimulatedJob.of("n1,n1,n2,n2", "3,3,1,1", 2);
-        while (job.migrations == 0) {
-            job.run(1);
-        }
+        SimulatedJob job = uneven();
+        runUntilFirstPlan(job);
         job.work = SimulatedJob.seconds("6,6,2,2");
         job.run(40);
 
@@ -121,6 +126,43 @@ class MpiPlannerTest {
                         .map(MpiJobStatus.Outcome::undone)
                         .toList());
         assertEquals(0.04, job.stepSeconds(), 1e-9);
+    }
+
+    @Test
+    void programThatArrivesDuringTheCheckDoesNotUndoAGoodPlan() {
+        SimulatedJob job = uneven();
+        runUntilFirstPlan(job);
+        job.strangers.putAll(Map.of("n1", 3.0, "n2", 3.0));
+        job.run(60);
+
+        assertEquals(2, job.migrations);
+        assertEquals(1.3, job.planner.outcomes().getFirst().measuredSpeedup(), 0.15);
+    }
+
+    @Test
+    void programThatLeavesDuringTheCheckIsNoGainOfThePlan() {
+        SimulatedJob job = SimulatedJob.of("n1,n1", "2,2", 2);
+        job.strangers.put("n1", 2.0);
+        job.stayingRanks.add(0);
+        runUntilFirstPlan(job);
+        job.strangers.clear();
+        job.run(60);
+
+        assertEquals(1, job.migrations);
+        assertEquals(2, job.planner.outcomes().getFirst().measuredSpeedup(), 0.2);
+    }
+
+    @Test
+    void planThatMeetsAnotherJobOnItsTargetIsUndoneAndSoonTriedAgain() {
+        SimulatedJob job = SimulatedJob.of("n1,n1", "2,2", 2);
+        runUntilFirstPlan(job);
+        job.strangers.put("n2", 2.0);
+        job.run(10);
+        assertEquals(List.of("n1", "n1"), job.placement);
+
+        job.strangers.clear();
+        job.run(30);
+        assertEquals(Set.of("n1", "n2"), Set.copyOf(job.placement));
     }
 
     @Test
