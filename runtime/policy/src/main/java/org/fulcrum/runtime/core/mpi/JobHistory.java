@@ -21,6 +21,9 @@ final class JobHistory {
     /** With fewer messages per rank in half a period, one step more or less would distort the speed. */
     private static final double MIN_MESSAGES = 20;
 
+    /** Other load that is younger is probably a short command, for which no rank should migrate. */
+    private static final int LASTING_LOAD_SAMPLES = 8;
+
     private static final int MAX_HALF = RankHistory.MAX_SAMPLES / 2;
 
     private final int size;
@@ -64,18 +67,32 @@ final class JobHistory {
 
     /** Returns the mean of the shortest steady period with at least this many samples. */
     Optional<JobProfile> steadyProfile(int minSamples) {
+        return steadyProfile(minSamples, 0);
+    }
+
+    /** Returns the mean of the shortest steady period, without the load of programs that have just started. */
+    Optional<JobProfile> lastingProfile() {
+        return steadyProfile(2, LASTING_LOAD_SAMPLES);
+    }
+
+    private Optional<JobProfile> steadyProfile(int minSamples, int loadSamples) {
         int length = length();
         for (int half = Math.max(1, minSamples / 2); 2 * half <= length; half *= 2) {
             if (half >= MAX_HALF || isSteady(half)) {
-                return Optional.of(profile(2 * half)).filter(profile -> profile.speed() > 0);
+                return Optional.of(profile(2 * half, loadSamples)).filter(profile -> profile.speed() > 0);
             }
         }
         return Optional.empty();
     }
 
     JobProfile profile(int samples) {
-        return new JobProfile(
-                ranks.values().stream().map(rank -> rank.mean(samples)).toList());
+        return profile(samples, 0);
+    }
+
+    private JobProfile profile(int samples, int loadSamples) {
+        return new JobProfile(ranks.values().stream()
+                .map(rank -> rank.mean(samples, loadSamples))
+                .toList());
     }
 
     private boolean isSteady(int half) {

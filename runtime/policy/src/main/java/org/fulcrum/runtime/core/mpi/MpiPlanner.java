@@ -116,7 +116,7 @@ public final class MpiPlanner {
         if (check != null) {
             return finishCheck(check, cluster.parameters, nowMillis);
         }
-        Optional<JobProfile> steady = history.steadyProfile(2).filter(_ -> nowMillis >= settledMillis);
+        Optional<JobProfile> steady = history.lastingProfile().filter(_ -> nowMillis >= settledMillis);
         steady.ifPresent(profile -> links.learnFrom(profile, nowMillis));
         return steady.flatMap(profile -> model(profile, cluster, nowMillis))
                 .flatMap(job -> decide(job, cluster.parameters, nowMillis));

@@ -86,19 +86,23 @@ final class RankHistory {
         return sum / (to - from);
     }
 
-    /** Returns the mean of the latest samples. Other load counts only as far as it was there all the time. */
-    RankSample mean(int count) {
+    /**
+     * Returns the mean of the latest samples. Other load counts only as far as it was there all the time, and also in
+     * the latest {@code loadSamples}.
+     */
+    RankSample mean(int count, int loadSamples) {
         RankTimes times = new RankTimes(
                 mean(0, count, sample -> sample.times().computing()),
                 mean(0, count, sample -> sample.times().waiting()),
                 mean(0, count, sample -> sample.times().sending()),
                 mean(0, count, sample -> sample.times().callingHome()));
         double messages = mean(0, count, RankSample::messages);
-        double otherLoad = samples.subList(0, count).stream()
+        List<RankSample.Peer> peers = scaled(traffic, trafficMessages > 0 ? messages / trafficMessages : 0);
+        double otherLoad = samples.stream()
+                .limit(Math.max(count, loadSamples))
                 .mapToDouble(RankSample::otherLoad)
                 .min()
                 .orElse(0);
-        return latest.withRates(
-                times, messages, scaled(traffic, trafficMessages > 0 ? messages / trafficMessages : 0), otherLoad);
+        return latest.withRates(times, messages, peers, otherLoad);
     }
 }

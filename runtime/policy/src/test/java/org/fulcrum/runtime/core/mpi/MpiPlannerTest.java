@@ -129,6 +129,21 @@ class MpiPlannerTest {
     }
 
     @Test
+    void rankLeavesForALastingProgramButNotForAShortCommand() {
+        SimulatedJob job = SimulatedJob.of("n1,n2", "2,2", 3);
+        job.run(60);
+        job.strangers.put("n1", 1.0);
+        job.run(6);
+        job.strangers.clear();
+        job.run(60);
+        assertEquals(0, job.migrations);
+
+        job.strangers.put("n1", 1.0);
+        job.run(10);
+        assertEquals(List.of("n3", "n2"), job.placement);
+    }
+
+    @Test
     void programThatArrivesDuringTheCheckDoesNotUndoAGoodPlan() {
         SimulatedJob job = uneven();
         runUntilFirstPlan(job);
