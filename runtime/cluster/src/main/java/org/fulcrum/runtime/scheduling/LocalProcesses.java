@@ -25,7 +25,8 @@ import org.fulcrum.runtime.core.gossip.MemberTable;
  */
 final class LocalProcesses {
     private static final String NOT_REPORTED = "its home node has not reported it yet";
-    private static final String MOVING = "it is already moving";
+    private static final String LEAVING = "it is already moving";
+    private static final String ARRIVING = "it has just arrived";
     private static final String NO_AUTOMATIC_MOVES =
             "load balancing is switched off for it, by `fulcrum run --no-auto` or `fulcrum class`";
 
@@ -105,9 +106,14 @@ final class LocalProcesses {
         return now - arrival.atMillis();
     }
 
-    private static String stayReason(ProcessKey key, HomeReport home, boolean settled, PeerEstimates estimates) {
+    /** Returns whether a listed process is on its way to another node. */
+    static boolean isLeaving(ProcessView process) {
+        return process.stayReason().equals(LEAVING);
+    }
+
+    private String stayReason(ProcessKey key, HomeReport home, boolean settled, PeerEstimates estimates) {
         if (!settled) {
-            return MOVING;
+            return home.node().equals(self) ? LEAVING : ARRIVING;
         }
         return home.terms().automatic() ? estimates.stayReason(key.toString()).orElse("") : NO_AUTOMATIC_MOVES;
     }

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.scheduling;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -107,9 +108,19 @@ public final class Steering {
     }
 
     private Situation situation(List<KnownNode> others, SiteRules rules) {
-        List<ProcessView> staying =
-                processes.stream().filter(p -> !leaving.containsKey(p.id())).toList();
-        return new Situation(thisNode, staying, others, leaving.size(), rules, random.nextDouble());
+        List<ProcessView> staying = new ArrayList<>();
+        NodeView node = thisNode;
+        for (ProcessView process : processes) {
+            if (leaving.containsKey(process.id())) {
+                continue;
+            }
+            if (LocalProcesses.isLeaving(process)) {
+                node = node.minus(process); // on the order of a person or of an MPI planner
+            } else {
+                staying.add(process);
+            }
+        }
+        return new Situation(node, staying, others, leaving.size(), rules, random.nextDouble());
     }
 
     /**

@@ -151,6 +151,21 @@ class SteeringTest {
         assertEquals(2, orders.size(), "moves in progress are counted");
     }
 
+    @Test
+    void processThatLeavesOnAnotherOrderMakesRoom() {
+        setIdleReports("n2", "n3");
+        HomeReport departing = Reports.home("n1", 13)
+                .uid(1000)
+                .demand(1)
+                .residency(Residency.DEPARTING)
+                .build();
+        runTwoRounds(crowdedBy(home(11), home(12), departing));
+        assertEquals(List.of(), orders);
+
+        runTwoRounds(crowdedBy(home(11), home(12), home(13)));
+        assertEquals(1, orders.size());
+    }
+
     /**
      * The listener also receives rounds without any process to decide about. Without these rounds, nobody could find
      * out later which nodes were idle.
