@@ -371,11 +371,14 @@ public final class HostLink implements DeputyLoop.Listener, AutoCloseable {
         }
     }
 
-    /** Orders the host to open the connection for SEND_PAGES. The host answers with PAGES_CONNECTED. */
+    /**
+     * Orders the host to open the connection for SEND_PAGES. Called before the body stops, because a handshake is slow.
+     */
     public void connectPages(String host, int port, String token) throws MoveFailed {
         send(
                 Frames.CONNECT_PAGES,
                 Wire.writer().putString(host).putInt(port).putString(token).payload());
+        await(Frames.PAGES_CONNECTED, STEP_TIMEOUT_MILLIS);
     }
 
     /** Orders the host to send the pages to the target of {@link #connectPages}. */

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.capture.CaptureSequence;
 import org.fulcrum.runtime.capture.StoppedProcess;
@@ -38,8 +37,8 @@ final class HomeSource implements MoveSource, StoppedProcess {
     private final MoveContext context;
     private final HomeProcess.CrashRecord record;
     private final Precopy precopy = new Precopy();
-    private final CompletableFuture<FrameStream> pagesStream = new CompletableFuture<>();
     private Runnable afterCommit = () -> {};
+    private @Nullable FrameStream pagesStream;
     private @Nullable HomeProcess frozen;
     /** The state with which the program resumes if the move fails; null before the capture. */
     private @Nullable ProcessImage capturedImage;
@@ -59,24 +58,13 @@ final class HomeSource implements MoveSource, StoppedProcess {
     }
 
     @Override
-    public void connectPages(PagesAddress target) {
-        Thread.ofPlatform().daemon().name("pages to " + progress.to()).start(() -> {
-            try {
-                pagesStream.complete(context.server()
-                        .client()
-                        .open(target.host(), target.port(), target.token(), Frames.PURPOSE_PAGES));
-            } catch (IOException | RuntimeException | Error e) {
-                pagesStream.completeExceptionally(new IOException(
-                        "cannot connect to " + target.host() + " to send the memory: " + e.getMessage(), e));
-            }
-        });
-    }
-
-    @Override
-    public void awaitPagesConnected() throws MoveFailed {
-        Throwable failure = pagesStream.handle((_, thrown) -> thrown).join();
-        if (failure != null) {
-            throw new MoveFailed("unreachable", String.valueOf(failure.getMessage()));
+    public void connectPages(PagesAddress target) throws MoveFailed {
+        try {
+            pagesStream =
+                    context.server().client().open(target.host(), target.port(), target.token(), Frames.PURPOSE_PAGES);
+        } catch (IOException e) {
+            throw new MoveFailed(
+                    "unreachable", "cannot connect to " + target.host() + " to send the memory: " + e.getMessage());
         }
     }
 
@@ -176,7 +164,10 @@ final class HomeSource implements MoveSource, StoppedProcess {
     @Override
     public void sendPages(PageRuns pages) throws MoveFailed {
         try {
-            frozen().send(pagesStream.join().socket(), new PageRound(pages, true), progress::bytesDone);
+            frozen().send(
+                            Objects.requireNonNull(pagesStream).socket(),
+                            new PageRound(pages, true),
+                            progress::bytesDone);
         } catch (IOException e) {
             throw new MoveFailed("pages", "cannot send the memory to " + progress.to() + ": " + e.getMessage());
         }
@@ -214,7 +205,9 @@ final class HomeSource implements MoveSource, StoppedProcess {
             }
         } finally {
             precopy.close();
-            CompletableFuture<?> unusedClosing = pagesStream.thenAccept(FrameStream::close);
+            if (pagesStream != null) {
+                pagesStream.close();
+            }
         }
     }
 }

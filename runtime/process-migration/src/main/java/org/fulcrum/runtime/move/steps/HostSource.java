@@ -42,11 +42,6 @@ final class HostSource implements MoveSource {
     }
 
     @Override
-    public void awaitPagesConnected() throws MoveFailed {
-        away.link().await(Frames.PAGES_CONNECTED, HostLink.STEP_TIMEOUT_MILLIS);
-    }
-
-    @Override
     public void copyWhileRunning(PagesAddress target) throws MoveFailed {
         if (target.precopyToken().isEmpty()
                 || !away.link().hasCommonProtocol()

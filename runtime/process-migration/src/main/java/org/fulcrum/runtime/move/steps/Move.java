@@ -64,14 +64,14 @@ public final class Move {
     private MoveTarget.Preparation prepare() throws MoveFailed {
         target.connect();
         passed(MoveStep.CONNECT);
-        return target.prepare();
+        MoveTarget.Preparation preparation = target.prepare();
+        target.anticipate();
+        passed(MoveStep.PREPARE);
+        return preparation;
     }
 
     private ProcessImage copy(MoveTarget.Preparation preparation) throws MoveFailed {
         source.connectPages(preparation.pages());
-        target.anticipate();
-        passed(MoveStep.PREPARE);
-        source.awaitPagesConnected();
         passed(MoveStep.CONNECT_PAGES);
 
         source.copyWhileRunning(preparation.pages());

@@ -6,11 +6,8 @@ import org.fulcrum.runtime.platform.PageRuns;
 
 /** The copy of a program that a {@link Move} leaves: the process at home, or a body on a host. */
 public interface MoveSource extends AutoCloseable {
-    /** Starts to open the connection for the pages, so that the target can work during the handshake. */
+    /** Opens the connection for the pages. The program still runs, because a handshake is slow. */
     void connectPages(PagesAddress target) throws MoveFailed;
-
-    /** Waits until the connection for the pages is open. The program still runs, because a handshake is slow. */
-    default void awaitPagesConnected() throws MoveFailed {}
 
     /** Copies memory in rounds while the program runs, until the rest fits into the wanted pause. */
     default void copyWhileRunning(PagesAddress target) throws MoveFailed {}

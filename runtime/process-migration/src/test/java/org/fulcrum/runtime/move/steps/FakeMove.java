@@ -66,11 +66,6 @@ final class FakeMove {
         }
 
         @Override
-        public void awaitPagesConnected() throws MoveFailed {
-            attempt("awaitPagesConnected");
-        }
-
-        @Override
         public void freeze() throws MoveFailed {
             attempt("freeze");
         }

@@ -34,7 +34,7 @@ class MoveTest {
         assertEquals(points, move.events.stream().filter(points::contains).toList());
         move.events.removeAll(points);
         assertEquals(
-                "connect prepare connectPages awaitPagesConnected unchanged freeze capture examine receiveImage"
+                "connect prepare connectPages unchanged freeze capture examine receiveImage"
                         + " sendPages receivePages awaitPagesSent complete start reserve record park switchOver release"
                         + " closeSource closeTarget",
                 String.join(" ", move.events));
@@ -45,7 +45,7 @@ class MoveTest {
     @EnumSource
     void failureAtFaultPointLeavesOneCopy(FaultPoint point) {
         String expected = switch (point) {
-            case DEPART_CONNECTED -> DISCARD;
+            case DEPART_CONNECTED, DEPART_PREPARED -> DISCARD;
             case DEPART_COMMITTED, DEPART_PARKED, ONWARD_COMMITTED, RETURN_COMMITTED -> KEEP;
             default -> ROLLBACK;
         };
@@ -63,7 +63,6 @@ class MoveTest {
     @ValueSource(
             strings = {
                 "connectPages",
-                "awaitPagesConnected",
                 "unchanged",
                 "freeze",
                 "capture",
