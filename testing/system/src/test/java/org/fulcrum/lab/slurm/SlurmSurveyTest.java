@@ -13,6 +13,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,12 +173,19 @@ class SlurmSurveyTest extends SlurmSite {
         }
     }
 
+    /** A survey examines one job after the other, so its time grows with their number. */
+    private String survey(String node, String command) {
+        return lab.exec(node, Duration.ofSeconds(15).multipliedBy(SAMPLES.size()), "sh", "-c", command)
+                .requireSuccess()
+                .strip();
+    }
+
     /** Surveys each node as pdsh would, and merges the results. */
     private JsonObject surveyEachNode(String user) throws IOException {
         Path results = lab.stateDirectory().resolve("surveys");
         StringBuilder text = new StringBuilder();
         for (String node : NODES) {
-            BatchJob.shell(lab, node, user + "fulcrum survey --json --shared " + lab.stateDirectory() + " 2>&1")
+            survey(node, user + "fulcrum survey --json --shared " + lab.stateDirectory() + " 2>&1")
                     .lines()
                     .forEach(line -> text.append(node).append(": ").append(line).append('\n'));
         }
@@ -218,7 +226,7 @@ class SlurmSurveyTest extends SlurmSite {
         JsonObject survey = withoutDaemons(() -> surveyEachNode(""));
         assertAnswers(jobs, survey);
         JsonObject ofDaemons =
-                JsonParser.parseString(run("fulcrum survey --json")).getAsJsonObject();
+                JsonParser.parseString(survey("n3", "fulcrum survey --json")).getAsJsonObject();
         assertAnswers(jobs, ofDaemons);
         assertEquals(survey.get("shares"), ofDaemons.get("shares"));
         Set<String> titles = survey.getAsJsonArray("obstacles").asList().stream()
