@@ -42,6 +42,7 @@ final class BusyQueue implements Closeable {
             else
               for _ in $(seq $steps); do [ ! -e hurry ] || break; sleep 1; done
             fi
+            while [ -e hold ] && [ ! -e hurry ]; do sleep 1; done
             seq 20000 | cmp - $TMPDIR/data
             [ -z "${1:-}" ] || rmdir "only-one-$1"
             echo ends $SLURM_JOB_ID
@@ -96,6 +97,11 @@ final class BusyQueue implements Closeable {
         return Files.setPosixFilePermissions(
                 Files.writeString(directory.resolve(name), "#!/bin/sh\nPATH=/usr/bin\n" + text + "\n"),
                 PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    /** Lets no job end before {@link #finishAndCheck}. */
+    void holdJobs() throws IOException {
+        Files.createFile(directory.resolve("hold"));
     }
 
     /** Returns the output of a command on n1; empty if that node or the controller is off. */

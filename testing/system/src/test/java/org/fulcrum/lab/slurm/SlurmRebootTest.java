@@ -52,6 +52,9 @@ class SlurmRebootTest extends SlurmSite {
     void eachJobRunsOnce(int count, String command) throws IOException {
         try (BusyQueue queue = new BusyQueue(lab, count)) {
             List<String> before = boots();
+            if (command.startsWith("scontrol")) {
+                queue.holdJobs(); // all nodes drain at once, so no later job would replace one that has ended
+            }
             run(command);
             if (command.startsWith("fulcrum")) {
                 Waits.until(
