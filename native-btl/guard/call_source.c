@@ -10,13 +10,40 @@
 #include <sysexits.h>
 #include <unistd.h>
 
-#include "guard_state.h"
 #include "processes.h"
 
 #define DEVICE "/dev/fuse"
 
+/* With a FUSE server, this many later calls may have been received while one has waited. */
+enum { MAX_ORPHAN_AGE = 1 << 16 };
+
 static _Atomic int source = GUARD_LISTENER;
 static int queue[2];
+static struct guard_state *state;
+static uint64_t last_inherited_id;
+
+static uint64_t last_id(void)
+{
+	return state->received.id ?: state->earlier_id;
+}
+
+void call_source_start(struct guard_state *shared)
+{
+	state = shared;
+	last_inherited_id = last_id();
+}
+
+static void let_continue(uint64_t id)
+{
+	ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_SEND, &(struct seccomp_notif_resp){.id = id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE});
+}
+
+/* The ids of calls ascend by one. The kernel ignores an answer for which no call waits. */
+void call_source_release_orphans(void)
+{
+	for (uint64_t age = 0; last_inherited_id != 0 && age < MAX_ORPHAN_AGE; age++)
+		let_continue(last_inherited_id - age);
+}
 
 /* libfuse opens its device before the mount, and again for each new thread. Its other threads wait meanwhile. */
 static bool may_open_device(const struct seccomp_notif *call)
@@ -38,8 +65,12 @@ static bool is_of_server(const struct seccomp_notif *call)
 
 static bool receive(struct seccomp_notif *call)
 {
-	memset(call, 0, sizeof(*call));
-	return ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_RECV, call) == 0;
+	state->earlier_id = last_id();
+	memset(&state->received, 0, sizeof(state->received));
+	if (ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_RECV, &state->received) != 0)
+		return false;
+	*call = state->received;
+	return true;
 }
 
 static void *sort_calls(void *unused)
@@ -51,8 +82,7 @@ static void *sort_calls(void *unused)
 		if (!receive(&call))
 			continue;
 		if (is_of_server(&call))
-			ioctl(GUARD_LISTENER, SECCOMP_IOCTL_NOTIF_SEND,
-			      &(struct seccomp_notif_resp){.id = call.id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE});
+			let_continue(call.id);
 		else if (write(queue[1], &call, sizeof(call)) != sizeof(call))
 			_exit(EX_OSERR);
 	}

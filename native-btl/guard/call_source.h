@@ -10,6 +10,17 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "guard_state.h"
+
+/* Precedes all other calls. */
+void call_source_start(struct guard_state *shared);
+
+/*
+ * Lets the calls continue that an earlier guard has received, but not answered. No guard receives them again, and
+ * only a fatal signal would end their waits. The checkpoint must be withdrawn.
+ */
+void call_source_release_orphans(void);
+
 /* Checks whether a process is a server that is older than the guard. Must precede the first call. */
 void call_source_note_process(pid_t pid);
 

@@ -173,6 +173,7 @@ static bool carry_out(const char *verb, const char *argument)
 	if (strcmp(verb, "follow") == 0 && (position == 0 || !first_guard_join(argument)))
 		return false;
 	if (strcmp(verb, "watch") == 0 && first_process < 0) {
+		call_source_release_orphans();
 		first_pid = atoi(argument);
 		first_process = (int)syscall(SYS_pidfd_open, first_pid, 0);
 	}
@@ -268,8 +269,10 @@ void guard_run(char *words, long count)
 	process_use_rights(false);
 	ioctl(GUARD_LISTENER, SET_FLAGS, SYNC_WAKE_UP);
 	state = mmap(NULL, sizeof(*state), PROT_READ | PROT_WRITE, MAP_SHARED, GUARD_STATE, 0);
-	if (state == MAP_FAILED || count < FIXED_WORDS)
+	/* The file of an earlier release is shorter. */
+	if (state == MAP_FAILED || ftruncate(GUARD_STATE, sizeof(*state)) != 0 || count < FIXED_WORDS)
 		_exit(EX_OSERR);
+	call_source_start(state);
 	keeper = atoi(next_word(&words));
 	directory = next_word(&words);
 	lease_name = next_word(&words);

@@ -2,6 +2,7 @@
 #ifndef FULCRUM_GUARD_STATE_H
 #define FULCRUM_GUARD_STATE_H
 
+#include <linux/seccomp.h>
 #include <stdint.h>
 
 /* The descriptors of a guard. Guard.java has the same numbers. Only the first of several parts has GUARD_PARTS. */
@@ -16,6 +17,8 @@ struct guard_state {
 	char cause[1008];	/* why the protection was last withdrawn */
 	int64_t has_synced_end; /* true if the part has died, and the servers have all that it has written */
 	char first_move[GUARD_MOVE_BYTES]; /* in a further part, the move that has brought the first part */
+	struct seccomp_notif received;	   /* the kernel stores each call here, so the next guard learns its id */
+	uint64_t earlier_id;		   /* of the call before it */
 };
 
 #endif

@@ -47,7 +47,7 @@ public final class Guard {
     private static final int ORDERS = 13;
     private static final int ORDERS_OF_RUNTIME = 14;
     private static final int PARTS = 15;
-    private static final int STATE_BYTES = 1_152;
+    private static final int STATE_BYTES = 1_240;
     private static final int SYNCED_END_OFFSET = 1_024;
     private static final int CAUSE_OFFSET = 16;
     private static final int ANSWER_BYTES = 32;

@@ -54,6 +54,20 @@ class GuardTest {
         program.close();
     }
 
+    /** Four processes keep the guard busy, so it almost always dies with a call that it has received. */
+    @Test
+    void callThatAKilledGuardHasReceivedContinues() throws IOException {
+        program.run("""
+                def work():
+                    while not os.path.exists('stop'): os.chmod('.', 0o755)
+                workers = [os.fork() or os._exit(work() or 0) for _ in range(4)]
+                """);
+        for (int i = 0; i < 5; i++) {
+            program.replaceGuard();
+        }
+        program.run("write('stop', ''); assert [os.waitpid(pid, 0)[1] for pid in workers] == [0] * 4");
+    }
+
     /** The signals never end, so a wait that began again with its whole timeout would never end either. */
     @ParameterizedTest
     @ValueSource(

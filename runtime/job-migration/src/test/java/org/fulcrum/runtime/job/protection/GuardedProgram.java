@@ -52,6 +52,9 @@ final class GuardedProgram implements AutoCloseable {
     private final List<ProcessId> neighbours = new ArrayList<>();
     private final Agent keeper;
     private final ProcessId keeperId;
+    private final Guards guards;
+    private final Guards.Owner owner;
+    private final Guard.Settings settings;
     private long log;
 
     /** The program works in a new directory below {@code base}. Its checkpoint directory is below {@code storage}. */
@@ -71,18 +74,16 @@ final class GuardedProgram implements AutoCloseable {
             hideProcessesOfOthers(root);
             keeper = root.fork(CLONE_NEWPID, 0, SIGCHLD);
             keeperId = ProcessId.of(keeper.localPid());
-            Guards guards = new Guards(base);
+            guards = new Guards(base);
             Job job = new Job("j-test", "", "", USER.uid(), "", 0, 1, 0, 0, 0, "");
-            guards.start(
-                    root,
-                    keeper,
-                    new Guards.Owner(job, USER, "m", ""),
-                    new Guard.Settings(
-                            store.toString(),
-                            "lease.withdrawn.m.n1",
-                            600_000,
-                            COPY_LIMIT_BYTES,
-                            List.of("/proc", control.toString())));
+            owner = new Guards.Owner(job, USER, "m", "");
+            settings = new Guard.Settings(
+                    store.toString(),
+                    "lease.withdrawn.m.n1",
+                    600_000,
+                    COPY_LIMIT_BYTES,
+                    List.of("/proc", control.toString()));
+            guards.start(root, keeper, owner, settings);
             guard = guards.connect(guards.ofMove("m").orElseThrow());
         }
         loop = new PythonLoop(keeper.fork(0, 0, SIGCHLD), control, work);
@@ -171,6 +172,17 @@ final class GuardedProgram implements AutoCloseable {
     long checkpoint() {
         assertTrue(beginLog() && guard.protect(), () -> guard.state().cause());
         return log;
+    }
+
+    /** Kills the latest guard, and starts another one. The job must not be protected. */
+    void replaceGuard() throws IOException {
+        GuardRecord record = guards.ofMove("m").orElseThrow();
+        record.guard().signal(SIGKILL);
+        assertTrue(record.guard().awaitEnd(30_000));
+        try (Agent root = Agent.start(programs)) {
+            guards.replace(root, owner, record, settings);
+        }
+        guards.connect(guards.ofMove("m").orElseThrow()).watch(loop.pid);
     }
 
     /** Ends the program like a power failure, so the guard does not see the end. */
