@@ -295,6 +295,9 @@ void guard_run(char *words, long count)
 		changes = &forwarding;
 		first_guard_start(first_address, position, lease_millis, state, sync_part);
 	}
+	/* The log of a killed guard has a gap from now on, so no call may continue while another node could restart the job. */
+	if (state->deadline_nanos != 0)
+		undo_log_give_up("its guard was killed");
 	tracer_start(keeper);
 	process_for_descendants(keeper, call_source_note_process);
 	start_thread(serve_calls, NULL);

@@ -68,6 +68,14 @@ class GuardTest {
         program.run("write('stop', ''); assert [os.waitpid(pid, 0)[1] for pid in workers] == [0] * 4");
     }
 
+    /** The runtime may end before its first order. */
+    @Test
+    void newGuardWithdrawsTheProtectionByItself() throws IOException {
+        program.checkpoint();
+        program.replaceGuard();
+        assertEquals(new Guard.State(false, "its guard was killed"), program.guard.state());
+    }
+
     /** The signals never end, so a wait that began again with its whole timeout would never end either. */
     @ParameterizedTest
     @ValueSource(

@@ -46,7 +46,7 @@ final class GuardedProgram implements AutoCloseable {
     final Path work;
     final Path store;
     final UserAgent agent;
-    final Guard guard;
+    Guard guard;
     private final Agent.Programs programs;
     private final PythonLoop loop;
     private final List<ProcessId> neighbours = new ArrayList<>();
@@ -174,7 +174,7 @@ final class GuardedProgram implements AutoCloseable {
         return log;
     }
 
-    /** Kills the latest guard, and starts another one. The job must not be protected. */
+    /** Kills the latest guard, and starts another one. */
     void replaceGuard() throws IOException {
         GuardRecord record = guards.ofMove("m").orElseThrow();
         record.guard().signal(SIGKILL);
@@ -182,7 +182,8 @@ final class GuardedProgram implements AutoCloseable {
         try (Agent root = Agent.start(programs)) {
             guards.replace(root, owner, record, settings);
         }
-        guards.connect(guards.ofMove("m").orElseThrow()).watch(loop.pid);
+        guard = guards.connect(guards.ofMove("m").orElseThrow());
+        guard.watch(loop.pid);
     }
 
     /** Ends the program like a power failure, so the guard does not see the end. */
