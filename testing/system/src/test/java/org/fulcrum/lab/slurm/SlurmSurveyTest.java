@@ -220,7 +220,9 @@ class SlurmSurveyTest extends SlurmSite {
         return List.of(result.status() == 0 ? "yes" : "no", result.text() + result.errors());
     }
 
+    /** Each sample migrates and hibernates in turn. Beside five other classes, that takes up to 20 s per sample. */
     @Test
+    @Timeout(value = 1_800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void surveyWithStoppedDaemonsAgreesWithMigrationAndHibernation() throws Exception {
         Map<Sample, BatchJob> jobs = submit(SAMPLES, "");
         JsonObject survey = withoutDaemons(() -> surveyEachNode(""));
