@@ -115,25 +115,33 @@ abstract class SlurmFeatures extends SlurmSite {
         }
     }
 
+    /** Makes the signal due only now, because Slurm also sends it to a job that is just starting. */
+    private void awaitWarning(List<BatchJob> jobs) {
+        jobs.forEach(job -> run("scontrol update TimeLimit=20 JobId=" + job.id()));
+        jobs.forEach(job -> job.await("got"));
+    }
+
     @Test
     void jobGetsItsWarningSignalOnce() throws IOException {
         String loop = "touch ready; until [ -e go ]; do sleep 0.1; done";
-        try (BatchJob script = new BatchJob(
-                        lab, "-t 20 --signal B:TERM@1200", "trap 'echo >>got' TERM; trap 'touch other' USR2; " + loop);
+        String batchOptions = "-t 40 --signal B:TERM@1200";
+        String batchScript = "trap 'echo >>got' TERM; trap 'touch other' USR2; " + loop;
+        try (BatchJob script = new BatchJob(lab, batchOptions, batchScript);
                 BatchJob step = new BatchJob(
                         lab,
-                        "--export=ALL,FULCRUM_NETWORK=on -t 20 --signal USR1@1200",
+                        "--export=ALL,FULCRUM_NETWORK=on -t 40 --signal USR1@1200",
                         "srun bash -c \"trap 'echo >>got' USR1; " + loop + "\"")) {
             List<BatchJob> jobs = List.of(script, step);
-            jobs.forEach(job -> job.await("got"));
+            awaitWarning(jobs);
             for (BatchJob job : jobs) {
                 job.migrate("n2").requireSuccess();
+                job.awaitSettled();
             }
-            // The proxy and the holder each open this file when they have seen the signal.
-            awaitOutput(
-                    "2",
-                    "n2",
-                    "for p in $(pgrep -x fulcrum-slurm); do ls -l /proc/$p/fd; done | grep -c fulcrum-warned");
+            // Slurm checks all jobs in one pass. So it has sent both repetitions when a later job has its signal.
+            try (BatchJob later = new BatchJob(lab, batchOptions, batchScript)) {
+                awaitWarning(List.of(later));
+                later.resume();
+            }
             run("scancel --batch --signal USR2 " + script.id());
             script.await("other");
             for (BatchJob job : jobs) {
