@@ -330,7 +330,7 @@ static bool has_links_of_process(int directory)
 /* Follows a path name by name, as path_resolution(7) describes. Takes over the descriptor. */
 static void walk(struct target *target, pid_t tid, int at, const char *path, bool follows, int links)
 {
-	char name[PATH_MAX], text[2 * PATH_MAX];
+	char name[PATH_MAX], text[PATH_MAX];
 
 	if (*path == '/')
 		at = replace(at, open_link(tid, "root"));
@@ -340,14 +340,19 @@ static void walk(struct target *target, pid_t tid, int at, const char *path, boo
 
 		snprintf(name, sizeof(name), "%.*s", (int)length, path);
 		path += length;
+		if (!is_last && strcmp(name, ".") == 0) /* a loop of links may have 80,000 of these */
+			continue;
 		is_link = (follows || !is_last) && read_link(at, name, text);
 		if (is_own_directory(at, name)) {
 			at = replace(at, open_link(tid, "."));
 		} else if (is_link && !has_links_of_process(at)) {
-			if (links < MAX_LINKS && strlen(path) < PATH_MAX)
-				walk(target, tid, at, strcat(text, path), follows, links + 1);
+			char *whole = require(malloc(strlen(text) + strlen(path) + 1));
+
+			if (links < MAX_LINKS)
+				walk(target, tid, at, strcat(strcpy(whole, text), path), follows, links + 1);
 			else
 				close(at);
+			free(whole);
 			return;
 		} else if (is_last && !is_link && strcmp(name, ".") != 0 && strcmp(name, "..") != 0) {
 			find_name(target, tid, at, name);

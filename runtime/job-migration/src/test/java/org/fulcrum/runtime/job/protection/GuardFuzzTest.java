@@ -66,6 +66,22 @@ class GuardFuzzTest {
         }
     }
 
+    /** Together, the texts of the links are longer than any path that a program can pass. */
+    @Test
+    void changeThroughLongLinksIsUndone(@TempDir Path base) throws IOException {
+        try (GuardedProgram program = new GuardedProgram(base, base)) {
+            program.run("os.mkdir('0'); [os.symlink(f'{i}' + '/.' * 2000, f'{i + 1}') for i in range(30)]");
+            SortedMap<String, String> expected = program.tree();
+            long log = program.checkpoint();
+            program.run("[open(f'30/{i}', 'w').close() for i in range(100)]");
+            program.crash();
+
+            program.rollBack(log);
+
+            assertEquals(expected, program.tree());
+        }
+    }
+
     @Test
     void failedCallBelowARemovedFileKeepsTheCheckpoint(@TempDir Path base) throws IOException {
         try (GuardedProgram program = new GuardedProgram(base, base)) {
