@@ -9,7 +9,7 @@ readonly repository
 readonly lab=$repository/testing/lab/lab.sh
 readonly picture=$repository/target/demo.png
 readonly console_log=$repository/target/console.log
-readonly console_seconds=60 picture_seconds=40
+readonly console_seconds=180 picture_seconds=120 # on a busy machine, the start of the console alone may take a minute
 
 say() { printf '\n== %s\n' "$*"; }
 
@@ -97,12 +97,17 @@ console_there() {
   on n1 fulcrum nodes --json | grep '"name" *: *"console' >/dev/null
 }
 
+console_there_or_ended() {
+  console_there || ! kill -0 "$console_pid"
+}
+
 start_console() {
   rm -f "$picture"
   FULCRUM_BUILT=yes "$repository/fulcrum" console --size 1280x800 --screenshot "$picture" --nodes 3 --moves 1 --delay 3 \
     >"$console_log" 2>&1 </dev/null &
   console_pid=$!
-  until_deadline "$console_seconds" console_there || die "the console did not join the cluster; see $console_log"
+  until_deadline "$console_seconds" console_there_or_ended || true
+  console_there || die "the console did not join the cluster; see $console_log"
 }
 
 # Prints one field of the counter from `fulcrum ps --json`. This command prints one field per line, and the fields of
