@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -133,15 +134,25 @@ abstract class SlurmFeatures extends SlurmSite {
                         "srun bash -c \"trap 'echo >>got' USR1; " + loop + "\"")) {
             List<BatchJob> jobs = List.of(script, step);
             awaitWarning(jobs);
-            for (BatchJob job : jobs) {
-                job.migrate("n2").requireSuccess();
-                job.awaitSettled();
-            }
-            // Slurm checks all jobs in one pass. So it has sent both repetitions when a later job has its signal.
-            try (BatchJob later = new BatchJob(lab, batchOptions, batchScript)) {
-                awaitWarning(List.of(later));
-                later.resume();
-            }
+            // The proxy and the holder each open this file when they have seen the signal.
+            String marks = "for p in $(pgrep -x fulcrum-slurm); do ls -l /proc/$p/fd; done | grep -c fulcrum-warned";
+            // A task that is just starting misses the repetition, but each migration brings another one.
+            Iterator<String> targets = List.of("n2", "n3", "n2", "n3").iterator();
+            String node;
+            do {
+                node = targets.next();
+                for (BatchJob job : jobs.reversed()) {
+                    job.migrate(node).requireSuccess();
+                    job.awaitSettled();
+                }
+                // Slurm checks all jobs in one pass. So it has sent both repetitions when a later job has its signal.
+                try (BatchJob later = new BatchJob(lab, batchOptions, batchScript)) {
+                    awaitWarning(List.of(later));
+                    later.resume();
+                }
+            } while (targets.hasNext()
+                    && !lab.exec(node, "sh", "-c", marks).text().strip().equals("2"));
+            awaitOutput("2", node, marks);
             run("scancel --batch --signal USR2 " + script.id());
             script.await("other");
             for (BatchJob job : jobs) {
