@@ -346,13 +346,14 @@ static void walk(struct target *target, pid_t tid, int at, const char *path, boo
 		if (is_own_directory(at, name)) {
 			at = replace(at, open_link(tid, "."));
 		} else if (is_link && !has_links_of_process(at)) {
-			char *whole = require(malloc(strlen(text) + strlen(path) + 1));
+			if (links < MAX_LINKS) {
+				char *whole = require(malloc(strlen(text) + strlen(path) + 1));
 
-			if (links < MAX_LINKS)
 				walk(target, tid, at, strcat(strcpy(whole, text), path), follows, links + 1);
-			else
+				free(whole);
+			} else {
 				close(at);
-			free(whole);
+			}
 			return;
 		} else if (is_last && !is_link && strcmp(name, ".") != 0 && strcmp(name, "..") != 0) {
 			find_name(target, tid, at, name);
