@@ -106,8 +106,9 @@ start_console() {
   FULCRUM_BUILT=yes "$repository/fulcrum" console --size 1280x800 --screenshot "$picture" --nodes 3 --moves 1 --delay 3 \
     >"$console_log" 2>&1 </dev/null &
   console_pid=$!
-  until_deadline "$console_seconds" console_there_or_ended || true
-  console_there || die "the console did not join the cluster; see $console_log"
+  if ! until_deadline "$console_seconds" console_there_or_ended || ! kill -0 "$console_pid" 2>/dev/null; then
+    die "the console did not join the cluster; see $console_log"
+  fi
 }
 
 # Prints one field of the counter from `fulcrum ps --json`. This command prints one field per line, and the fields of
