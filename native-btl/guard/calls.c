@@ -28,8 +28,12 @@
 #include "seeks.h"
 #include "tracer.h"
 #include "undo_log.h"
+#include "writes.h"
 
-enum { PAGE_BYTES = 4096, MAX_VECTORS = 1024 };
+enum { PAGE_BYTES = 4096, MAX_VECTORS = 1024, VALUE_BYTES = 128 };
+
+/* The second value is IORING_SETUP_NO_SQARRAY of Linux 6.6. */
+enum { LIBUV_RING_ENTRIES = 256, RING_WITHOUT_ARRAY = 1 << 16 };
 
 static const struct seccomp_notif *call;
 static struct seccomp_notif_resp *answer;
@@ -150,7 +154,11 @@ static bool find_written(pid_t tid, int fd)
 
 static void prepare_range(uint64_t fd, uint64_t from, uint64_t bytes)
 {
-	if (!changes->covers((pid_t)call->pid, (int)fd, (int64_t)from, USE_WRITE) && find_written((pid_t)call->pid, (int)fd))
+	bool is_covered = changes->covers((pid_t)call->pid, (int)fd, (int64_t)from, USE_WRITE);
+
+	if (is_covered && call->data.nr == SYS_pwrite64)
+		writes_note_covered((pid_t)call->pid, (int)fd, call->data.instruction_pointer, caller_still_waits);
+	if (!is_covered && find_written((pid_t)call->pid, (int)fd))
 		before_content(&first, (int64_t)from, bytes > TO_THE_END - (from & TO_THE_END) ? TO_THE_END : (int64_t)(from + bytes),
 			       USE_WRITE);
 }
@@ -195,20 +203,46 @@ static void prepare_vectors(const __u64 *a)
 		prepare_range(a[0], a[3], bytes);
 }
 
-/* slurm-client.sh sets SLURM_CONF to a file in the directory of the inner Slurm. InnerSlurm.java has the same rule. */
-static bool uses_inner_slurm(pid_t pid)
+/* Copies the value of a variable with which a process has started. `prefix` is its name and "=". */
+static void read_variable(pid_t pid, const char *prefix, char value[VALUE_BYTES])
 {
-	char directory[128] = "", settings[sizeof(directory)] = "", *variable = NULL;
 	FILE *variables = process_open_text(pid, "environ");
-	size_t size_bytes = 0, length;
+	char *variable = NULL;
+	size_t size_bytes = 0;
 
-	while (variables != NULL && getdelim(&variable, &size_bytes, '\0', variables) > 0) {
-		sscanf(variable, "FULCRUM_SLURM_DIRECTORY=%127s", directory);
-		sscanf(variable, "SLURM_CONF=%127s", settings);
-	}
+	*value = '\0';
+	while (variables != NULL && getdelim(&variable, &size_bytes, '\0', variables) > 0)
+		if (strncmp(variable, prefix, strlen(prefix)) == 0)
+			snprintf(value, VALUE_BYTES, "%s", variable + strlen(prefix));
 	free(variable);
 	if (variables != NULL)
 		fclose(variables);
+}
+
+/* libuv asks for a ring with these parameters, and uses plain calls if it gets none. Other programs get their rings. */
+static void prepare_ring(uint32_t entries, uint64_t parameters)
+{
+	struct {
+		uint32_t submissions, completions, flags;
+	} wanted = {0};
+	char asks[VALUE_BYTES];
+
+	read_memory(parameters, &wanted, sizeof(wanted));
+	read_variable((pid_t)call->pid, "FULCRUM_IO_URING=", asks);
+	if (entries == LIBUV_RING_ENTRIES && (wanted.flags & ~(uint32_t)RING_WITHOUT_ARRAY) == 0 && strcmp(asks, "1") != 0)
+		*answer = (struct seccomp_notif_resp){.id = call->id, .error = -ENOSYS};
+	else
+		undo_log_give_up("process %u writes without system calls, by io_uring", call->pid);
+}
+
+/* slurm-client.sh sets SLURM_CONF to a file in the directory of the inner Slurm. InnerSlurm.java has the same rule. */
+static bool uses_inner_slurm(pid_t pid)
+{
+	char directory[VALUE_BYTES], settings[VALUE_BYTES];
+	size_t length;
+
+	read_variable(pid, "FULCRUM_SLURM_DIRECTORY=", directory);
+	read_variable(pid, "SLURM_CONF=", settings);
 	length = strlen(directory);
 	return length > 0 && strncmp(settings, directory, length) == 0 && strcmp(settings + length, "/slurm.conf") == 0;
 }
@@ -310,7 +344,7 @@ static void prepare_names(int number, const __u64 *a)
 	case SYS_renameat2:
 		return before_rename(name_at(&first, a[0], a[1]), name_at(&second, a[2], a[3]), number == SYS_renameat ? 0 : (unsigned)a[4]);
 	default:
-		return undo_log_give_up("process %u writes without system calls, by io_uring or native AIO", call->pid);
+		return undo_log_give_up("process %u writes without system calls, by native AIO", call->pid);
 	}
 }
 
@@ -332,6 +366,8 @@ void calls_prepare(const struct seccomp_notif *waiting, struct seccomp_notif_res
 		return prepare_action((int)a[0], a[1]);
 	case SYS_ptrace:
 		return prepare_trace(a[0], (pid_t)a[1]);
+	case SYS_io_uring_setup:
+		return prepare_ring((uint32_t)a[0], a[1]);
 	case SYS_open:
 		return prepare_open(here, a[0], a[1]);
 	case SYS_creat:

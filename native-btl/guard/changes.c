@@ -10,6 +10,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "batches.h"
 #include "caches.h"
 #include "clones.h"
 #include "hard_links.h"
@@ -43,6 +44,7 @@ static void begin(const char *directory, const char *number, int64_t copy_limit_
 {
 	running_calls_clear();
 	check();
+	batch_end();
 	identity_clear();
 	caches_note_checkpoint();
 	large_files_begin();
@@ -59,6 +61,7 @@ static bool is_disposable(const struct file *file)
 
 static void record_name(enum undo_kind kind, struct file *file, const char *path, const struct stat *status, const char *text)
 {
+	batch_end(); /* a rollback must find its tree as it is now */
 	writers_introduce(file);
 	undo_log_add(kind, file->serial, path, status, 0, text, strlen(text));
 	new_names_need_records();

@@ -88,18 +88,18 @@ static void allow_own_signals(void)
 	answer(SECCOMP_RET_ALLOW);
 }
 
-uint64_t filter_seek_pass(uint64_t return_address)
+uint64_t filter_pass(uint64_t return_address)
 {
 	return (uint64_t)PASS_MARK << 32 | (uint32_t)return_address;
 }
 
-static void allow_seek_with_pass(void)
+static void allow_with_pass(int argument)
 {
-	load_half(3, 1);
+	load_half(argument, 1);
 	code[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PASS_MARK, 0, 5);
 	load(offsetof(struct seccomp_data, instruction_pointer));
 	code[length++] = (struct sock_filter)BPF_STMT(BPF_MISC | BPF_TAX, 0);
-	load_half(3, 0);
+	load_half(argument, 0);
 	code[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_X, 0, 0, 1);
 	answer(SECCOMP_RET_ALLOW);
 }
@@ -107,7 +107,9 @@ static void allow_seek_with_pass(void)
 static void add_test(const struct rule *rule)
 {
 	if (rule->test == MAY_REWIND)
-		allow_seek_with_pass();
+		allow_with_pass(3);
+	if (rule->number == SYS_pwrite64)
+		allow_with_pass(5);
 	if (rule->test == IS_ACTION)
 		allow_own_signals();
 	if (rule->test == ALWAYS) {

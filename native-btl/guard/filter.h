@@ -21,9 +21,9 @@ long guard_install_filter(void);
 bool filter_may_hold(long number);
 
 /*
- * Returns the fourth argument with which lseek(2) does not wait. It is valid only for the instruction before this address,
- * so a pass that has stayed in a register does not help another call.
+ * Returns the fourth argument with which lseek(2) does not wait, and the sixth for pwrite(2). It is valid only for the
+ * instruction before this address, so a pass that has stayed in a register does not help another call.
  */
-uint64_t filter_seek_pass(uint64_t return_address);
+uint64_t filter_pass(uint64_t return_address);
 
 #endif

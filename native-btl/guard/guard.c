@@ -17,6 +17,7 @@
 #include <sysexits.h>
 #include <unistd.h>
 
+#include "batches.h"
 #include "caches.h"
 #include "call_source.h"
 #include "calls.h"
@@ -35,6 +36,7 @@
 #include "target.h"
 #include "tracer.h"
 #include "undo_log.h"
+#include "writes.h"
 
 enum { FIXED_WORDS = 8, ORDER_BYTES = 4200, EXIT_CODE_FIELD = 52 };
 
@@ -97,16 +99,26 @@ static int64_t check_files(bool *is_undecided)
 	return MIN(MAX_PAUSE_MILLIS, MAX(used, await_input(call_source_descriptor(), 0) ? (now_millis() - start) * PAUSE_PER_DELAY : 0));
 }
 
+static void end_batch(void)
+{
+	pthread_mutex_lock(&changes_lock);
+	batch_end();
+	undo_log_sync();
+	pthread_mutex_unlock(&changes_lock);
+}
+
 /* A check follows each call soon. Without calls, the pauses grow. */
 static void *serve_calls(void *unused)
 {
 	int64_t pause = MIN_PAUSE_MILLIS, due = 0, allowed = 0;
 
 	for (;;) {
-		if (await_input(call_source_descriptor(), MAX(due, allowed) - now_millis()) && serve_call()) {
+		if (await_input(call_source_descriptor(), MIN(MAX(due, allowed), batch_end_millis()) - now_millis()) && serve_call()) {
 			pause = MIN_PAUSE_MILLIS;
 			due = MIN(due, now_millis() + pause);
 		}
+		if (now_millis() >= batch_end_millis())
+			end_batch();
 		if (now_millis() >= MAX(due, allowed)) {
 			bool is_undecided;
 			int64_t min_pause = check_files(&is_undecided);
@@ -179,6 +191,10 @@ static bool carry_out(const char *verb, const char *argument)
 	}
 	pthread_mutex_lock(&changes_lock);
 	has_started = first_process >= 0; /* until then, the runtime builds the job */
+	if (strcmp(verb, "pause") == 0)
+		writes_pause();
+	if (strcmp(verb, "resume") == 0)
+		writes_resume();
 	if (strcmp(verb, "ignore") == 0)
 		target_ignore(argument);
 	defers_end |= strcmp(verb, "defer") == 0;

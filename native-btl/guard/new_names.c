@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "batches.h"
 #include "file_server.h"
 #include "running_calls.h"
 #include "support.h"
@@ -64,7 +65,7 @@ static void enlist(struct name *name)
 }
 
 /* A journal that the job creates again and again needs only one record while its name is unsettled. */
-static struct name *unsettle(const struct target *target, bool is_mkdir)
+static struct name *unsettle(const struct target *target, bool is_mkdir, bool is_in_batch)
 {
 	struct name *name = find(target);
 
@@ -82,9 +83,9 @@ static struct name *unsettle(const struct target *target, bool is_mkdir)
 	enlist(name);
 	running_calls_count(&name->calls);
 	if (is_mkdir || name->recorded_round != record_round) {
-		undo_log_add(UNDO_CREATED, name->serial, target->path, &target->directory,
+		(is_in_batch ? undo_log_add_lazily : undo_log_add)(UNDO_CREATED, name->serial, target->path, &target->directory,
 			     (is_mkdir ? BY_MKDIR : 0) | (target->state == TARGET_ABSENT ? WAS_FREE : 0), NULL, 0);
-		just_recorded = target->state == TARGET_ABSENT && running_calls_position() == 0 ? name : NULL;
+		just_recorded = target->state == TARGET_ABSENT && running_calls_position() == 0 && !is_in_batch ? name : NULL;
 	}
 	name->recorded_round = record_round;
 	return name;
@@ -92,13 +93,13 @@ static struct name *unsettle(const struct target *target, bool is_mkdir)
 
 void new_name_record(const struct target *target)
 {
-	unsettle(target, false);
+	unsettle(target, false, false);
 	just_recorded = NULL;
 }
 
 void new_name_expect(const struct target *target, bool is_mkdir, unsigned use)
 {
-	struct name *name = unsettle(target, is_mkdir);
+	struct name *name = unsettle(target, is_mkdir, batch_covers(target, is_mkdir));
 
 	name->expected++;
 	name->use = use;

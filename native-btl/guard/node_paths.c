@@ -117,3 +117,34 @@ void node_path_translate(char *path, pid_t tid, int fd, const struct stat *file)
 	else if (find_inner(&translation->inner, tid, status.stx_mnt_id))
 		find_outer(translation, path, file);
 }
+
+/* Overlay.java has the same layout. */
+static bool has_changes_in_session(const char *line)
+{
+	const char *upper = strstr(line, ",upperdir="), *end = upper == NULL ? NULL : strstr(upper, "/tmpfs/upper,workdir=");
+	char image[PATH_MAX];
+
+	if (end == NULL || strstr(line, " - overlay ") == NULL)
+		return false;
+	upper += strlen(",upperdir=");
+	snprintf(image, sizeof(image), "/overlay-lowerdir:%.*s/rootfs,upperdir=", (int)(end - upper), upper);
+	return strstr(line, image) != NULL;
+}
+
+bool node_path_is_in_session(pid_t tid, int fd)
+{
+	FILE *table = process_open_text(tid, "mountinfo");
+	bool is_found = false, is_in_session;
+	struct statx status;
+	size_t size_bytes = 0;
+	char *line = NULL;
+
+	if (table != NULL && statx(fd, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_MNT_ID, &status) == 0)
+		while (!is_found && getline(&line, &size_bytes, table) > 0)
+			is_found = strtoull(line, NULL, 10) == status.stx_mnt_id;
+	is_in_session = is_found && has_changes_in_session(line);
+	free(line);
+	if (table != NULL)
+		fclose(table);
+	return is_in_session;
+}

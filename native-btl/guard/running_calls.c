@@ -19,6 +19,7 @@ static struct call {
 	long number;
 	long long user_ticks; /* when the thread was first found running; -1 before that */
 	int *counter;
+	int64_t until_millis; /* further calls of this kind may begin unseen before that time */
 } *calls[BUCKETS];
 
 /* The requests of a further part are calls without a thread. Their numbers ascend. */
@@ -37,7 +38,7 @@ static void add_to(struct call **list, pid_t tid, int position, long number, int
 {
 	struct call *call = require(malloc(sizeof(*call)));
 
-	*call = (struct call){*list, tid, position, number, -1, counter};
+	*call = (struct call){*list, tid, position, number, -1, counter, 0};
 	*list = call;
 	++*counter;
 }
@@ -59,9 +60,14 @@ static void remove_if(struct call **link, bool (*has_returned)(struct call *call
 		}
 }
 
+static bool may_repeat(const struct call *call)
+{
+	return call->until_millis != 0 && call->until_millis >= now_millis();
+}
+
 static bool is_of_waiting_thread(struct call *call)
 {
-	return call->tid == waiting_tid;
+	return call->tid == waiting_tid && !may_repeat(call);
 }
 
 void running_calls_begin(pid_t tid, long number)
@@ -126,6 +132,11 @@ void running_calls_count(int *counter)
 		add(waiting_tid, waiting_number, counter);
 }
 
+void running_calls_prolong(int millis)
+{
+	calls[waiting_tid % BUCKETS]->until_millis = now_millis() + millis;
+}
+
 static void add_write(pid_t pid, int tid)
 {
 	(void)pid;
@@ -150,6 +161,8 @@ static bool has_left_call(struct call *call)
 	char text[32];
 	long long ticks;
 
+	if (may_repeat(call))
+		return false;
 	if (!process_read(call->tid, "syscall", text, sizeof(text))) {
 		if (!process_has_memory(call->tid))
 			return true;

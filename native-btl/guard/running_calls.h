@@ -33,6 +33,9 @@ bool running_calls_has_waiting(void);
 /* Raises a counter until the waiting call has returned. */
 void running_calls_count(int *counter);
 
+/* Follows running_calls_count for a thread. The counter also stays raised for this time. */
+void running_calls_prolong(int millis);
+
 /* Raises a counter until the writes that a process may have begun have returned. */
 void running_calls_count_writes(pid_t pid, int *counter);
 

@@ -64,12 +64,17 @@ static bool is_on(int fd, long type)
 	return fstatfs(fd, &system) == 0 && system.f_type == type;
 }
 
-/* A checkpoint has the files of a container's own tmpfs. An image and the kernel's file systems have nothing to roll back. */
-static bool needs_no_name(int fd)
+/*
+ * A checkpoint has the files of a container's own tmpfs, and of Apptainer's temporary overlay. An image and the kernel's
+ * file systems have nothing to roll back.
+ */
+static bool needs_no_name(pid_t tid, int fd)
 {
 	struct statfs system;
 
-	return fstatfs(fd, &system) == 0 && (system.f_type == TMPFS_MAGIC || system.f_type == PROC_SUPER_MAGIC || (system.f_flags & ST_RDONLY) != 0);
+	return fstatfs(fd, &system) == 0 &&
+	       (system.f_type == TMPFS_MAGIC || system.f_type == PROC_SUPER_MAGIC || (system.f_flags & ST_RDONLY) != 0 ||
+		(system.f_type == OVERLAYFS_SUPER_MAGIC && node_path_is_in_session(tid, fd)));
 }
 
 static bool read_link(int directory, const char *name, char *text)
@@ -188,7 +193,7 @@ uint64_t target_generation(const struct target *target)
 }
 
 /* Completes a target that has its path. A rollback knows only the mounts of the node, so the path must be valid there. */
-static void complete(struct target *target, int opened, const struct stat *expected, bool expects_directory)
+static void complete(struct target *target, pid_t tid, int opened, const struct stat *expected, bool expects_directory)
 {
 	char *slash = strrchr(target->path, '/');
 	bool has_directory, exists;
@@ -205,7 +210,7 @@ static void complete(struct target *target, int opened, const struct stat *expec
 		undo_log_give_up("the status of %s cannot be read: %s", target->path, strerror(errno));
 	else if (expects_directory ? has_directory && is_same(&target->directory, expected) : exists && is_same(&target->status, expected))
 		target->state = exists ? TARGET_PRESENT : errno == ENOENT ? TARGET_ABSENT : TARGET_IGNORED;
-	else if (!needs_no_name(opened))
+	else if (!needs_no_name(tid, opened))
 		undo_log_give_up("it changes %s, which is another file outside of its container", target->path);
 }
 
@@ -221,7 +226,7 @@ static bool find_path(struct target *target, pid_t tid, int fd, struct stat *sta
 		undo_log_give_up("it changes a file whose path is too long");
 		return false;
 	}
-	if (*target->path == '/' && !node_path_names(target->path, status) && !needs_no_name(fd))
+	if (*target->path == '/' && !node_path_names(target->path, status) && !needs_no_name(tid, fd))
 		node_path_translate(target->path, tid, fd, status);
 	return *target->path == '/';
 }
@@ -250,7 +255,7 @@ static void find_open_file(struct target *target, pid_t tid, int fd)
 	if (find_path(target, tid, fd, &status) && !is_ignored(target->path, fd)) {
 		target->status = status;
 		if (confirm_name(target->path, &status))
-			complete(target, fd, &status, false);
+			complete(target, tid, fd, &status, false);
 		else
 			target->state = TARGET_NAMELESS;
 	}
@@ -304,7 +309,7 @@ static void find_name(struct target *target, pid_t tid, int directory, const cha
 	if (is_ignored(target->path, directory))
 		target->state = TARGET_EXEMPT;
 	else
-		complete(target, directory, &(struct stat){.st_dev = target->directory.st_dev, .st_ino = target->directory.st_ino}, true);
+		complete(target, tid, directory, &(struct stat){.st_dev = target->directory.st_dev, .st_ino = target->directory.st_ino}, true);
 }
 
 static int replace(int old, int new)

@@ -83,6 +83,12 @@ void undo_log_begin(const char *directory, const char *number)
 	is_dirty = true;
 }
 
+void undo_log_allow_batches(void)
+{
+	if (file >= 0 && pwrite(file, "4", 1, (off_t)strlen("fulcrum-undo ")) != 1)
+		give_up_writing(errno);
+}
+
 /* The compiler turns the inner loop into vector instructions. The sums have room for 256 MiB. */
 static uint32_t adler(uint32_t sum, const unsigned char *bytes, size_t count)
 {

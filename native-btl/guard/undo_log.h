@@ -21,7 +21,8 @@ enum undo_kind {
 	UNDO_UNLINKED,
 	UNDO_OBSERVED,
 	UNDO_SETTLED,
-	UNDO_CLONED
+	UNDO_CLONED,
+	UNDO_BATCH
 };
 
 /* Precedes all other calls. `withdraw` returns when no other node can restart the job. */
@@ -29,6 +30,9 @@ void undo_log_start(void (*withdraw)(const char *cause));
 
 /* Begins the log with a number in a directory. The earlier log gets no more records. */
 void undo_log_begin(const char *directory, const char *number);
+
+/* Gives the log the version that has batches. Until then, older releases can read it. */
+void undo_log_allow_batches(void);
 
 /* Returns whether the log has all changes since its beginning. */
 bool undo_log_is_whole(void);

@@ -60,7 +60,7 @@ final class NameRollback {
             case UNLINKED -> restoreName(log, record, Nr.LINK);
             case LINKED -> undoLink(log, record);
             case STATUS -> restoreMode(record);
-            case BYTES, CLONED, OBSERVED, SETTLED ->
+            case BYTES, CLONED, OBSERVED, SETTLED, BATCH ->
                 throw new IllegalArgumentException(record.kind() + " concerns no name");
         }
     }

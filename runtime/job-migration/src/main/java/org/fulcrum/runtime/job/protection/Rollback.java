@@ -96,9 +96,11 @@ public final class Rollback implements AutoCloseable {
     /** Undoes some logs, which are given in ascending order. Returns the notes of all attempts. */
     public RollbackNotes undo(List<Long> logs) throws IOException {
         Set<String> restoredDirectories = new LinkedHashSet<>();
+        OpenBatch batch = new OpenBatch(histories, others, removed);
         for (long log : logs) {
             read(log, record -> {
                 histories.add(log, record);
+                batch.add(record);
                 if (record.isChange() && record.kind() != UndoRecord.Kind.CREATED) {
                     restoredDirectories.add(FileCalls.parent(record.path()));
                 }
@@ -108,6 +110,9 @@ public final class Rollback implements AutoCloseable {
             for (long log : logs) {
                 read(log, this::checkWriters);
             }
+        }
+        if (!progress.hasSteps()) {
+            batch.undo();
         }
         for (long log : logs.reversed()) {
             undoLog(log);

@@ -39,6 +39,8 @@ public final class RollbackNotes {
         SHAREABLE('s', MAX_NAMED + 1),
         /** Any other file that has lost bytes. */
         UNDONE('u', MAX_NAMED + 1),
+        /** A file that the job may have created just before its crash, without a record. */
+        UNKNOWN('n', MAX_NAMED + 1),
         /** A file whose lost bytes could not be kept. */
         DISCARDED('x', MAX_NAMED + 1),
         /** A working tree of git with files that have come back. */
@@ -104,6 +106,9 @@ public final class RollbackNotes {
                         warning(
                                 Kind.SHAREABLE,
                                 "the rollback has taken back changes of %s; if other programs wrote there at the same time as the job, their changes were taken back too"),
+                        warning(
+                                Kind.UNKNOWN,
+                                "the rollback has set aside %s, which appeared in a new directory of the job at the time of the crash; another program may have created them"),
                         warning(Kind.UNDONE, "the rollback has undone the writes to %s"),
                         warning(Kind.LEFT, "other programs use %s, which the rollback has left unchanged"),
                         warning(

@@ -24,7 +24,8 @@ import org.fulcrum.runtime.linux.sys.NativeMemory;
 
 /** Reads an undo log. Keeps only the positions of its records in memory. */
 final class UndoLog implements AutoCloseable {
-    private static final String FIRST_LINE = "fulcrum-undo 3\n";
+    private static final String FIRST_LINE = "fulcrum-undo 4\n";
+    private static final String FIRST_LINE_OF_VERSION_3 = "fulcrum-undo 3\n";
     private static final String FIRST_LINE_OF_VERSION_2 = "fulcrum-undo 2\n";
     private static final String FIRST_LINE_OF_VERSION_1 = "fulcrum-undo 1\n";
     private static final int HEAD_BYTES = 56;
@@ -51,6 +52,7 @@ final class UndoLog implements AutoCloseable {
             headBytes = FIRST_LINE_OF_VERSION_1.startsWith(first) ? HEAD_BYTES_OF_VERSION_1 : HEAD_BYTES;
             if (headBytes == HEAD_BYTES
                     && !FIRST_LINE.startsWith(first)
+                    && !FIRST_LINE_OF_VERSION_3.startsWith(first)
                     && !FIRST_LINE_OF_VERSION_2.startsWith(first)
                     && first.charAt(0) != 0) {
                 throw new JobRefused(

@@ -49,7 +49,12 @@ record UndoRecord(
         /** The log has observations of all files that the job has put under a name, and that still exist. */
         SETTLED,
         /** A part of the old content is in a saved file. The data is its name and its size, as two numbers. */
-        CLONED
+        CLONED,
+        /**
+         * With the number 1, creations below the path may lack their records until the next record of this kind. None
+         * of their files is older than the time.
+         */
+        BATCH
     }
 
     /** Returns a record with some old bytes of the same file. */
@@ -82,7 +87,7 @@ record UndoRecord(
 
     /** Returns whether a rollback must undo the record. */
     boolean isChange() {
-        return kind != Kind.OBSERVED && kind != Kind.SETTLED;
+        return kind != Kind.OBSERVED && kind != Kind.SETTLED && kind != Kind.BATCH;
     }
 
     boolean isOfMkdir() {

@@ -122,7 +122,7 @@ final class GuardedProgram implements AutoCloseable {
         return new PythonLoop(process, createDirectory(work.resolveSibling("neighbour")), work);
     }
 
-    private List<UndoRecord> records() throws IOException {
+    List<UndoRecord> records() throws IOException {
         List<UndoRecord> records = new ArrayList<>();
         try (UndoLog file = new UndoLog(agent, store + "/undo/" + log)) {
             file.forEach(records::add);
