@@ -20,7 +20,7 @@ static const struct setting common[] = {
 	{"PMIX_MCA_gds", "hash", job_data_reason},
 };
 
-static const char windows_reason[] = "uses messages for one-sided communication, not shared memory";
+static const char windows_reason[] = "uses messages for all windows, except those of MPI_Win_allocate_shared";
 static const char binding_reason[] = "binds no rank to a CPU, because ranks change nodes";
 static const char crowding_reason[] = "allows more ranks than CPUs here; they move to other nodes";
 
@@ -76,7 +76,7 @@ static char *parameter_for(const char *flag)
 static void handle_version_4(const struct launch *launch, setting_handler handle)
 {
 	handle_common(launch, "openmpi", handle);
-	handle((struct setting){"OMPI_MCA_osc", "fulcrum,pt2pt", windows_reason});
+	handle((struct setting){"OMPI_MCA_osc", "fulcrum,pt2pt,sm", windows_reason});
 	if (launch->is_rank)
 		return;
 	handle((struct setting){"OMPI_MCA_hwloc_base_binding_policy", "none", binding_reason});
@@ -123,7 +123,7 @@ static void handle_version_5(const struct launch *launch, setting_handler handle
 {
 	if (launch->is_rank) {
 		handle_common(launch, "openmpi5", handle);
-		handle((struct setting){"OMPI_MCA_osc", "fulcrum", windows_reason});
+		handle((struct setting){"OMPI_MCA_osc", "fulcrum,sm", windows_reason});
 		return;
 	}
 	component_path("openmpi5"); /* one error now is better than one per rank */

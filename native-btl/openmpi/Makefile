@@ -11,12 +11,12 @@ INCLUDES := $(addprefix $(OPENMPI5)/,openmpi/include openmpi/include/openmpi pmi
 DEFINES := -DOMPI_MODULE_DECLSPEC=OMPI_DECLSPEC
 # The libraries are only read for their names and symbols. Their own libraries need not exist.
 LIBRARIES := -L$(OPENMPI5) -lopen-pal -lpmix -Wl,--allow-shlib-undefined
-COMPONENTS := mca_btl_dicom mca_osc_fulcrum
+COMPONENTS := mca_btl_dicom mca_osc_fulcrum mca_sharedfp_fulcrum
 else
 DIRECTORY := $(OUT)/openmpi
 INCLUDES := $(shell mpicc --showme:incdirs)
 LIBRARIES := $(addprefix -L,$(shell mpicc --showme:libdirs)) -lopen-rte -lopen-pal
-COMPONENTS := mca_ras_fulcrum mca_odls_fulcrum mca_btl_dicom mca_osc_fulcrum
+COMPONENTS := mca_ras_fulcrum mca_odls_fulcrum mca_btl_dicom mca_osc_fulcrum mca_sharedfp_fulcrum
 endif
 
 # The headers of Open MPI cause warnings, and break the aliasing rules of C.
@@ -38,6 +38,8 @@ $(DIRECTORY)/mca_btl_dicom.so: btl_dicom_component.c btl_dicom_module.c btl_dico
 
 $(DIRECTORY)/mca_osc_fulcrum.so: $(wildcard osc_fulcrum*.[ch]) Makefile | $(DIRECTORY)
 	$(CC) $(ALL_CFLAGS) -mcx16 -pthread -o $@ $(filter %.c,$^) $(LIBRARIES) -lmpi
+
+$(DIRECTORY)/mca_sharedfp_fulcrum.so: LIBRARIES += -lmpi
 
 $(DIRECTORY)/mca_ras_fulcrum.so: best_nodes.c best_nodes.h ../self/conversation.c ../self/conversation.h
 

@@ -125,13 +125,19 @@ static mca_btl_base_module_t **initialise(int *count, bool progress_threads, boo
 
 /* --- Progress and message receive phases -------------------------------------------------------------------------- */
 
+enum { MAX_HEADER_BYTES = 64 };
+
 /* Passes a message to the layer above, which has registered a callback for the message's tag. */
 static void receive(void *context, const struct dicom_arrival *arrival)
 {
 	mca_btl_base_segment_t segment = {.seg_addr.pval = (void *)arrival->data, .seg_len = arrival->length};
 	const mca_btl_active_message_callback_t *callback = mca_btl_base_active_message_trigger + (arrival->tag & 0xff);
+	_Alignas(max_align_t) unsigned char padded[2 * MAX_HEADER_BYTES];
 
 	(void)context;
+	/* Open MPI 5 writes behind the answer to a new communicator's first message. That would damage the next record. */
+	if (arrival->length <= MAX_HEADER_BYTES)
+		segment.seg_addr.pval = memcpy(padded, arrival->data, arrival->length);
 	if (arrival->tag == BTL_DICOM_PART)
 		btl_dicom.has_bad_write = !btl_dicom_place(arrival->data, arrival->length) || btl_dicom.has_bad_write;
 	else if (callback->cbfunc != NULL)

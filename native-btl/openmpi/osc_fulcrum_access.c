@@ -268,6 +268,16 @@ struct transfer {
 	struct result *result;
 };
 
+/* Open MPI's components read a rank's own window at once, and programs such as mpi4py's tests rely on that. */
+static void finish_own_reads(struct peer *peer)
+{
+	if (peer != &peer->window->peers[ompi_comm_rank(peer->window->communicator)])
+		return;
+	pthread_mutex_lock(&osc_mutex);
+	osc_await_confirmation(peer, peer->fetched);
+	pthread_mutex_unlock(&osc_mutex);
+}
+
 static void issue_commands(struct peer *peer, const struct buffer *target, MPI_Op operation,
 			   const ompi_datatype_t *element, const struct transfer *transfer)
 {
@@ -341,6 +351,8 @@ static int start_access(ompi_win_t *win, const struct access *access, ompi_reque
 	}
 	issue_commands(peer, &target, access->operation, element, &transfer);
 	free(packed);
+	if (reads)
+		finish_own_reads(peer);
 	if (request != NULL)
 		osc_progress(); /* sends the commands now, so that the program can compute meanwhile */
 	return MPI_SUCCESS;
@@ -437,6 +449,7 @@ static int compare_and_swap(const void *source, const void *expected, void *resu
 	memcpy(osc_data(command), source, bytes);
 	memcpy(osc_data(command) + bytes, expected, bytes);
 	pthread_mutex_unlock(&osc_mutex);
+	finish_own_reads(peer);
 	return MPI_SUCCESS;
 }
 

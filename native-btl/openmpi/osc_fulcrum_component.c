@@ -5,7 +5,9 @@
 #include "osc_fulcrum.h"
 
 #include <stdlib.h>
+#include <string.h>
 
+#include "ompi/mca/osc/base/base.h"
 #include "opal/runtime/opal_progress.h"
 
 /* Priorities for windows with and without MPI_THREAD_MULTIPLE. `pt2pt` has the priority 10. */
@@ -17,6 +19,8 @@
 
 static bool has_threads;
 static bool is_progress_registered;
+static ompi_osc_base_component_t *sm_component;
+static ompi_osc_base_component_query_fn_t query_of_sm;
 
 static int register_progress(void)
 {
@@ -27,16 +31,45 @@ static int register_progress(void)
 	return error;
 }
 
+static int query_only_for_shared(ompi_win_t *win, void **base, size_t bytes, int unit,
+				 ompi_communicator_t *communicator, opal_info_t *info, int flavor)
+{
+	return flavor == MPI_WIN_FLAVOR_SHARED ? query_of_sm(win, base, bytes, unit, communicator, info, flavor) : -1;
+}
+
+/*
+ * Leaves only MPI_Win_allocate_shared to Open MPI's component `sm`. It would also take MPI_Win_allocate, and ranks that
+ * share memory cannot migrate alone. In Open MPI 4.1, no parameter lowers its priority.
+ */
+static void restrict_shared_memory(void)
+{
+	mca_base_component_list_item_t *item;
+
+	OPAL_LIST_FOREACH (item, &ompi_osc_base_framework.framework_components, mca_base_component_list_item_t) {
+		ompi_osc_base_component_t *other = (void *)item->cli_component;
+
+		if (strcmp(other->osc_version.mca_component_name, "sm") == 0) {
+			sm_component = other;
+			query_of_sm = other->osc_query;
+			other->osc_query = query_only_for_shared;
+		}
+	}
+}
+
 /* With threads, registers the progress function now. Later, another thread could be reading Open MPI's list. */
 static int initialise(bool progress_threads, bool threads)
 {
 	(void)progress_threads;
 	has_threads = threads;
+	restrict_shared_memory();
 	return threads ? register_progress() : OMPI_SUCCESS;
 }
 
 static int finalise(void)
 {
+	if (sm_component != NULL) /* a later MPI session may load this library at another address */
+		sm_component->osc_query = query_of_sm;
+	sm_component = NULL;
 	if (is_progress_registered)
 		opal_progress_unregister(osc_progress);
 	is_progress_registered = false;

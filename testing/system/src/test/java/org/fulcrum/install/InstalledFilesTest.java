@@ -153,7 +153,7 @@ class InstalledFilesTest {
                 "Integrity check passed",
                 server.run("runuser -l alice -c 'fulcrum mpirun -n 2 NPopenmpi -i -n 5 -u 64' 2>&1"));
         server.run(
-                "cd /usr/lib/fulcrum/bin; ls openmpi5/mca_btl_dicom.so openmpi5/mca_osc_fulcrum.so mpich-finalize.so");
+                "cd /usr/lib/fulcrum/bin; ls openmpi5/mca_btl_dicom.so openmpi5/mca_osc_fulcrum.so openmpi5/mca_sharedfp_fulcrum.so mpich-finalize.so");
     }
 
     @Test

@@ -110,6 +110,11 @@ public record Vma(
         return shared && path.startsWith("/SYSV") && deleted();
     }
 
+    /** Returns whether this is memory of an io_uring. */
+    public boolean ioUring() {
+        return path.equals("anon_inode:[io_uring]");
+    }
+
     /** Returns whether this is memory of memfd_create(2). */
     public boolean memfd() {
         return path.startsWith("/memfd:");

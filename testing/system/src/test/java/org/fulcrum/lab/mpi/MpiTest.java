@@ -111,6 +111,44 @@ class MpiTest {
         MpiLab.assertFinishesCorrectly(job, 4);
     }
 
+    /** Starts two ranks of the program {@code corners} on n1, and waits until they have their window or file. */
+    private MpiJob startCorner(String testCase) {
+        Path endFile = lab.stateDirectory().resolve(testCase);
+        MpiJob job = startJob("corners", "-n", "2", mpi.path("corners"), testCase, endFile.toString());
+        mpi.until("the ranks are ready", () -> job.hasEnded() || Files.exists(Path.of(endFile + ".ready")));
+        return job;
+    }
+
+    private void assertCornerEnds(MpiJob job, String testCase) throws IOException {
+        Files.writeString(lab.stateDirectory().resolve(testCase), "");
+        assertEquals((testCase + ": errors=0\n").repeat(2), job.end().requireSuccess());
+    }
+
+    @Test
+    void ranksWithOpenFilesMigrateAndStayAway() throws IOException {
+        MpiJob job = startCorner("files");
+        for (JsonObject rank : job.awaitRanks(2)) {
+            lab.fulcrum("n1", "migrate", MpiLab.keyOf(rank), "n2").requireSuccess();
+        }
+        Path data = lab.stateDirectory().resolve("files.data");
+        long bytes = Files.size(data);
+        mpi.until(
+                "the ranks have opened the file 10 more times",
+                () -> data.toFile().length() > bytes + 10 * 32);
+        assertEquals(Set.of("n2"), nodes(job));
+        assertCornerEnds(job, "files");
+    }
+
+    @Test
+    void ranksWithASharedWindowMigrateOnlyWithTheirJob() throws IOException {
+        MpiJob job = startCorner("shared");
+        String rank = MpiLab.keyOf(job.awaitRanks(2).getFirst());
+        String refusal = lab.fulcrum("n1", "migrate", rank, "n2").errors();
+        assertTrue(refusal.contains("migrate --job"), refusal);
+        lab.fulcrum("n1", "migrate", "--job", rank, "n2").requireSuccess();
+        assertCornerEnds(job, "shared");
+    }
+
     @Test
     void explainNamesTheSlowestRankAndMeasuresTheTraffic() {
         MpiJob job = startJob("solver", "--host", "n1,n2", "-n", "2", mpi.path("solver"), "64", "1", "10");

@@ -82,8 +82,8 @@ class OtherMpisTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"put, 2", "threads, 2", "spawn, 3"})
-    void windowsAndSpawnOfOpenMpi5WorkWhileRanksAreMoved(String testCase, int ranks) throws IOException {
+    @CsvSource({"put, 2", "threads, 2", "files, 2", "groups, 2", "spawn, 3"})
+    void rareCallsOfOpenMpi5WorkWhileRanksAreMoved(String testCase, int ranks) throws IOException {
         String program = install(Mpi.OPEN_MPI_5).resolve("corners").toString();
         Path endFile = lab.stateDirectory().resolve(testCase);
         MpiJob job = start(Mpi.OPEN_MPI_5, program, "-n", "2", program, testCase, endFile.toString());

@@ -40,7 +40,7 @@ public enum Finding {
     IO_URING(
             "io-uring",
             "the process uses io_uring",
-            "turn io_uring off in the program; start Julia and Node.js with `UV_USE_IO_URING=0`, as `run` does"),
+            "if only libuv uses it, as in Node.js, move the whole job with `migrate --job`; otherwise turn it off in the program"),
     /** The process maps a file below /dev. */
     DEVICE(
             "device",

@@ -194,7 +194,7 @@ public final class Preflight {
 
     /** The text names no address, so that all mappings with one cause have equal blockers. */
     private static Optional<Reason> mappingBlocker(Vma v) {
-        if (v.path().contains("[io_uring]")) {
+        if (v.ioUring()) {
             return Optional.of(ioUringBlocker());
         }
         if (v.path().startsWith("/anon_hugepage")) {
@@ -208,20 +208,25 @@ public final class Preflight {
             return Optional.empty();
         }
         if (v.systemV()) {
-            return Optional.of(Finding.SHARED_MAPPING.blocker("System V shared memory cannot move"));
+            return Optional.of(SharedMemory.blocker("System V shared memory cannot move"));
+        }
+        if (v.path().contains("/osc_sm.")) {
+            return Optional.of(
+                    SharedMemory.blocker("the rank shares a window of MPI_Win_allocate_shared with other ranks"));
         }
         if (v.path().startsWith(SEMAPHORES)) {
             return Optional.of(SharedMemory.semaphoreBlocker());
         }
         return Optional.of(
-                Finding.SHARED_MAPPING.blocker(
+                SharedMemory.blocker(
                         "a writable shared mapping of " + v.path()
                                 + " cannot move, because changes would not reach the file; let the program read and write the file instead"));
     }
 
     private static Reason ioUringBlocker() {
-        return Finding.IO_URING.blocker("the process uses io_uring; turn it off in the program, for Julia and Node.js"
-                + " by starting them with UV_USE_IO_URING=0");
+        return Finding.IO_URING.blocker(
+                "the process uses io_uring; if only libuv does, as in Node.js, move its whole job"
+                        + " with `fulcrum migrate --job`");
     }
 
     /** Returns one blocker for each descriptor that forbids a move. */
@@ -242,8 +247,9 @@ public final class Preflight {
     private static void checkTimers(int pid, List<Reason> reasons) {
         String timers = ProcFs.text(pid, "timers").orElse("");
         if (TIMER_OF_PROCESSOR_TIME.matcher(timers).find()) {
-            reasons.add(Finding.PROCESSOR_TIMER.blocker(
-                    "a POSIX timer counts CPU time, which the timer cannot do for a process on another node"));
+            reasons.add(
+                    Finding.PROCESSOR_TIMER.blocker(
+                            "a POSIX timer counts CPU time, which the timer cannot do for a process on another node; use a timer that counts real time"));
         }
     }
 

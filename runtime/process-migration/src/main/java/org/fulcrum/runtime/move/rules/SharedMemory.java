@@ -134,8 +134,9 @@ final class SharedMemory {
                 : Optional.of("the memory has contents that are not mapped");
     }
 
-    private static Reason blocker(String text) {
-        return Finding.SHARED_MAPPING.blocker(text);
+    /** A job migration restores each kind of shared memory. */
+    static Reason blocker(String text) {
+        return Finding.SHARED_MAPPING.blocker(text + "; `fulcrum migrate --job` can move the whole job");
     }
 
     private static String atAddress(Vma v) {

@@ -5,6 +5,10 @@
  *   corners put FILE       each rank writes into the memory of the next rank (MPI_Put), which checks the data
  *   corners threads FILE   several threads per rank use windows at the same time (MPI_THREAD_MULTIPLE); rank 0 creates
  *                          FILE.ready when the threads start
+ *   corners shared FILE    like put, but by stores into a shared window (MPI_Win_allocate_shared); creates FILE.ready
+ *   corners files FILE     the ranks write and read FILE.data through the shared file pointers of two handles; creates
+ *                          FILE.ready
+ *   corners groups FILE    the ranks compute sums in new communicators (MPI_Comm_create_from_group); only Open MPI 5
  *   corners spawn FILE     the ranks start one more rank (MPI_Comm_spawn) and compute sums together with it
  *   corners abort FILE     the last rank ends the job with status 3 (MPI_Abort) as soon as the file exists
  */
@@ -240,6 +244,24 @@ static void report_ready(const char *file)
 		MPI_Abort(MPI_COMM_WORLD, STATUS_BAD_ARGUMENTS);
 }
 
+/* MPI promises the results only at the end of the epoch, but Open MPI gives them at once. */
+static long read_own_window(void)
+{
+	long value = 7, read = 0, swapped = 0, errors;
+	MPI_Win window;
+
+	MPI_Win_create(&value, sizeof value, sizeof value, MPI_INFO_NULL, MPI_COMM_SELF, &window);
+	MPI_Win_fence(0, window);
+	MPI_Get(&read, 1, MPI_LONG, 0, 0, 1, MPI_LONG, window);
+	errors = read != 7;
+	MPI_Win_fence(0, window);
+	MPI_Compare_and_swap(&errors, &read, &swapped, MPI_LONG, 0, 0, window);
+	errors += swapped != 7;
+	MPI_Win_fence(0, window);
+	MPI_Win_free(&window);
+	return errors;
+}
+
 static long threads(const char *file)
 {
 	static long counters[COUNTER_WORDS];
@@ -273,8 +295,90 @@ static long threads(const char *file)
 	}
 	MPI_Win_unlock_all(common.counters);
 	MPI_Win_free(&common.counters);
-	return errors + check_counters(workers, counters);
+	return errors + check_counters(workers, counters) + read_own_window();
 }
+
+/* --- What Open MPI implements with shared memory ------------------------------------------------------------------ */
+
+static long shared(const char *file)
+{
+	long errors = 0, *own, *next;
+	int rank, ranks, unit;
+	MPI_Aint bytes;
+	MPI_Comm node;
+	MPI_Win window;
+
+	MPI_Comm_split_type(MPI_COMM_WORLD, MPI_COMM_TYPE_SHARED, 0, MPI_INFO_NULL, &node);
+	MPI_Comm_rank(node, &rank);
+	MPI_Comm_size(node, &ranks);
+	MPI_Win_allocate_shared(WORDS * sizeof *own, sizeof *own, MPI_INFO_NULL, node, &own, &window);
+	MPI_Win_shared_query(window, (rank + 1) % ranks, &bytes, &unit, &next);
+	report_ready(file);
+	for (long round = 0; should_continue(MPI_COMM_WORLD, file); round++) {
+		MPI_Win_fence(0, window);
+		fill(next, WORDS, round + rank);
+		MPI_Win_fence(0, window);
+		errors += count_wrong(own, WORDS, round + (rank + ranks - 1) % ranks);
+	}
+	MPI_Win_free(&window);
+	MPI_Comm_free(&node);
+	return errors + (ranks < 2);
+}
+
+/* Each round opens the reading handle again, so its pointer must not be that of the writing handle. */
+static long files(const char *file)
+{
+	long errors = 0, value, pair[2];
+	MPI_File writer, reader;
+	char path[PATH_MAX];
+	int rank, ranks;
+
+	MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+	MPI_Comm_size(MPI_COMM_WORLD, &ranks);
+	MPI_File_set_errhandler(MPI_FILE_NULL, MPI_ERRORS_ARE_FATAL);
+	snprintf(path, sizeof path, "%s.data", file);
+	MPI_File_open(MPI_COMM_WORLD, path, MPI_MODE_CREATE | MPI_MODE_WRONLY, MPI_INFO_NULL, &writer);
+	report_ready(file);
+	for (long round = 0; should_continue(MPI_COMM_WORLD, file); round++) {
+		fill(pair, 2, 2 * (round * ranks + rank));
+		MPI_File_write_ordered(writer, pair, 2, MPI_LONG, MPI_STATUS_IGNORE);
+		MPI_Barrier(MPI_COMM_WORLD);
+		MPI_File_open(MPI_COMM_WORLD, path, MPI_MODE_RDONLY, MPI_INFO_NULL, &reader);
+		MPI_File_read_ordered(reader, &value, 1, MPI_LONG, MPI_STATUS_IGNORE);
+		errors += value != rank;
+		MPI_File_read_at(reader, pair[1] * sizeof value, &value, 1, MPI_LONG, MPI_STATUS_IGNORE);
+		errors += value != pair[1];
+		MPI_File_close(&reader);
+	}
+	MPI_File_close(&writer);
+	return errors;
+}
+
+#if OMPI_MAJOR_VERSION >= 5
+static long groups(const char *file)
+{
+	long errors = 0;
+	MPI_Group all;
+	int ranks;
+
+	MPI_Comm_group(MPI_COMM_WORLD, &all);
+	MPI_Group_size(all, &ranks);
+	while (should_continue(MPI_COMM_WORLD, file)) {
+		MPI_Comm fresh;
+
+		MPI_Comm_create_from_group(all, "corners", MPI_INFO_NULL, MPI_ERRORS_ARE_FATAL, &fresh);
+		for (int i = 0; i < 100; i++) {
+			int sum = 1;
+
+			MPI_Allreduce(MPI_IN_PLACE, &sum, 1, MPI_INT, MPI_SUM, fresh);
+			errors += sum != ranks;
+		}
+		MPI_Comm_free(&fresh);
+	}
+	MPI_Group_free(&all);
+	return errors;
+}
+#endif
 
 /* --- Ranks that start late or end early --------------------------------------------------------------------------- */
 
@@ -338,6 +442,14 @@ int main(int argc, char **argv)
 		errors = put(argv[2]);
 	else if (strcmp(argv[1], "threads") == 0)
 		errors = threads(argv[2]);
+	else if (strcmp(argv[1], "shared") == 0)
+		errors = shared(argv[2]);
+	else if (strcmp(argv[1], "files") == 0)
+		errors = files(argv[2]);
+#if OMPI_MAJOR_VERSION >= 5
+	else if (strcmp(argv[1], "groups") == 0)
+		errors = groups(argv[2]);
+#endif
 	else if (strcmp(argv[1], "spawn") == 0)
 		errors = spawn(argv);
 	else
