@@ -307,7 +307,7 @@ static int execute(char **program)
 	 * mapping, and the process could not be moved (see mpirun/open_mpi.c).
 	 */
 	setenv("PMIX_MCA_gds", "hash", false);
-	/* libuv, which Julia and Node.js use, would create io_urings even if the program never needs them. */
+	/* libuv 1.45 to 1.49, as in Julia, would create io_urings that cannot migrate, even if nothing needs them. */
 	setenv("UV_USE_IO_URING", "0", false);
 	/*
 	 * If the kernel cannot execute a program, execvp(3) runs it as a shell script. The user would then see a syntax

@@ -33,8 +33,7 @@ public enum Mpi {
 
     /** Returns false if this MPI needs micromamba, and this machine has none. */
     public boolean isAvailable() {
-        return condaPackages.isEmpty()
-                || Checkout.tryRun("sh", "-c", "command -v micromamba").status() == 0;
+        return condaPackages.isEmpty() || Conda.isAvailable();
     }
 
     /** Returns the path of one of the commands mpirun, mpicc and python3. */
@@ -51,10 +50,8 @@ public enum Mpi {
         if (Files.exists(programs)) {
             return programs;
         }
-        Path prefix = CACHE.resolve(word());
-        if (!condaPackages.isEmpty() && !Files.exists(prefix.resolve("complete"))) {
-            String create = "rm -rf $0 && micromamba create -q -y -p $0 -c conda-forge \"$@\" && touch $0/complete";
-            Checkout.run("sh", "-c", create, prefix.toString(), condaPackages.getFirst(), condaPackages.getLast());
+        if (!condaPackages.isEmpty()) {
+            Conda.install(CACHE.resolve(word()), condaPackages);
         }
         if (this == OPEN_MPI_5) {
             Checkout.run(

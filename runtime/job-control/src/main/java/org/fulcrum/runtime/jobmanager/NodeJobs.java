@@ -17,6 +17,7 @@ import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Protection;
+import org.fulcrum.runtime.job.WaitingCommands;
 import org.fulcrum.runtime.job.move.JobHome;
 import org.fulcrum.runtime.job.move.JobMoves;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
@@ -90,6 +91,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     private final SlurmJobs slurm;
     private final JobController controller = new JobController(SystemWork.INSTANCE, SystemWork.INSTANCE);
     private final Observations observations = new Observations(SystemWork.INSTANCE);
+    private final WaitingCommands waitingCommands = new WaitingCommands();
     private final JobLifecycle lifecycle;
 
     /** Reads the stored jobs. */
@@ -349,6 +351,11 @@ public final class NodeJobs implements JobHome, AutoCloseable {
     @Override
     public PeerList resetPeers() {
         return parts.rules.get().resetPeers();
+    }
+
+    @Override
+    public WaitingCommands waitingCommands() {
+        return waitingCommands;
     }
 
     @Override

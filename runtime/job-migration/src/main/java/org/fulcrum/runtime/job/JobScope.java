@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.linux.agent.FileCalls;
 import org.fulcrum.runtime.linux.network.NetworkNamespace;
@@ -20,6 +21,8 @@ import org.fulcrum.runtime.platform.Vma;
  * @param link the job network of a part
  * @param ownsMailbox tests whether a mapping of a process is its own mailbox
  * @param standIns searches for the {@link BatchSystem#standIns}
+ * @param ownOrderAnswers returns the answer for a process that waits for an order for this job
+ *     ({@link WaitingCommands})
  * @param staysOnNode whether the job continues on this node, and needs its image only after a crash
  * @param isFrozen whether all processes are frozen, so that a state may be taken out and put back
  */
@@ -36,6 +39,7 @@ public record JobScope(
         Optional<PartLink> link,
         BiPredicate<Integer, Vma> ownsMailbox,
         Supplier<Set<Integer>> standIns,
+        IntFunction<Optional<String>> ownOrderAnswers,
         boolean staysOnNode,
         boolean isFrozen) {
     /** Returns whether a path is in a scratch directory. */

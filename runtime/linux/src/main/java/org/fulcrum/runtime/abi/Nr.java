@@ -720,4 +720,13 @@ public final class Nr {
 
     /** chown(2). */
     public static final int CHOWN = 92;
+
+    /** io_uring_setup(2). */
+    public static final int IO_URING_SETUP = 425;
+
+    /** io_uring_enter(2). */
+    public static final int IO_URING_ENTER = 426;
+
+    /** io_uring_register(2). */
+    public static final int IO_URING_REGISTER = 427;
 }

@@ -251,7 +251,48 @@ class ApptainerTest extends ProtectedJobLab {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--writable-tmpfs", "--underlay"})
+    @CsvSource({
+        "--writable-tmpfs --unsquash $IMAGES/image.sif, false",
+        "--compat --overlay $PWD/layer:ro $PWD/sandbox, false",
+        "--writable-tmpfs --overlay /tmp/layer$$:ro $PWD/sandbox, true"
+    })
+    void changesToTheImageMigrateAndRollBack(String image, boolean crashes) throws IOException {
+        String inside =
+                "echo 0 >/opt/sum; cat /bin/sleep >/opt/nap; LC_ALL=C perl -e \"unlink q(/opt/numbers); chmod 0755, q(/opt/nap)\"; "
+                        + "/opt/nap 999 & exec 7>/opt/log 8</etc/passwd; "
+                        + SCRIPT.replace("sum; mkdir", "sum; echo $(($(</opt/sum) + i)) >/opt/sum; echo $i >&7; mkdir")
+                                .replace(
+                                        "exit 5", "kill $! && ls /opt >left && cat /opt/sum /opt/log >changes; exit 5");
+        try (ScriptJob job = start(
+                "",
+                Apptainer.SETUP
+                        + "cp -a $IMAGES/sandbox .; mkdir -p layer/opt; touch layer/opt/tool; cp -a layer /tmp/layer$$; "
+                        + EXEC + image + " bash -c '" + inside + "'; exit $?")) {
+            if (crashes) {
+                signal(job, "KILL", "fulcrum-keeper");
+                awaitProtected(job, 3);
+                job.order("hibernate").requireSuccess();
+                job.order("resume", "n1").requireSuccess();
+            }
+            job.travel();
+            assertRanOnce(job);
+            assertEquals("log\nnap\nsum" + (image.contains("layer") ? "\ntool" : ""), job.text("left"));
+            assertEquals("3\n1\n2", job.text("changes"));
+        }
+    }
+
+    @Test
+    void readOnlyOverlayMigrates() throws IOException {
+        try (ScriptJob job = viewer("mkdir -p layer/upper/etc layer/work; touch layer/upper/etc/added; " + EXEC
+                + "--overlay layer:ro $IMAGES/image.sif")) {
+            job.travel();
+            assertSameView(job, "n2");
+            assertContains("added", job.text("after"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--overlay $(mktemp -d -p $PWD)", "--underlay"})
     void unknownLayoutGetsOneReason(String option) throws IOException {
         try (ScriptJob job = new ScriptJob(
                 lab, Apptainer.SETUP + EXEC + option + " $IMAGES/image.sif sh -c '" + ScriptJob.PAUSE + "'")) {

@@ -3,6 +3,7 @@ package org.fulcrum.lab.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -48,7 +49,7 @@ class JobMoveTest {
             job.moveTo("n2");
             job.moveTo("n3");
             assertEquals("3\nn3\n", job.finish().text(), () -> job.text("out"));
-            assertEquals("25 checks on n3", job.text("out"));
+            assertEquals("26 checks on n3", job.text("out"));
         }
     }
 
@@ -63,7 +64,27 @@ class JobMoveTest {
             job.order("resume", "n2").requireSuccess();
 
             assertEquals("3\nn2\n", job.finish().text(), () -> job.text("out"));
-            assertEquals("25 checks on n2", job.text("out"));
+            assertEquals("26 checks on n2", job.text("out"));
+        }
+    }
+
+    static void assumeRings(Lab lab) {
+        String setup = "import ctypes; exit(ctypes.CDLL(None).syscall(425, 1, bytes(120)) < 0)";
+        assumeTrue(
+                lab.exec("n1", "setpriv", "--reuid=nobody", "/usr/bin/python3", "-c", setup)
+                                .status()
+                        == 0,
+                "this machine forbids io_uring");
+    }
+
+    @Test
+    void ringOfLibuvWorksAfterTwoMoves() throws IOException {
+        assumeRings(lab);
+        try (ScriptJob job = new ScriptJob(lab, "/usr/bin/python3 ring.py 256")) {
+            job.moveTo("n2");
+            job.moveTo("n3");
+            assertEquals(0, job.finish().status(), () -> job.text("out"));
+            assertEquals("True", job.text("out"));
         }
     }
 
@@ -88,7 +109,7 @@ class JobMoveTest {
         try (ScriptJob job = new ScriptJob(lab, "/usr/bin/python3 holdings.py")) {
             List.of("n2", "n1", "n2", "n1").forEach(job::moveTo);
             assertEquals(3, job.finish().status(), () -> job.text("out"));
-            assertEquals("25 checks on n1", job.text("out"));
+            assertEquals("26 checks on n1", job.text("out"));
             for (String node : List.of("n1", "n2")) {
                 Supplier<String> rest = () -> lab.exec(
                                 node,

@@ -150,6 +150,18 @@ class OutsideConnectionsTest {
         }
     }
 
+    @Test
+    void connectionThatOnlySendsIsQuiet() throws IOException {
+        try (ScriptJob job = start("here", "$PORT", """
+            s = connect('licence ' + os.getcwd()); time.sleep(0.1); s.sendall(b'no whole line'); pause()
+            try: s.send(b'.')
+            except ConnectionResetError: print('reset')
+            """)) {
+            job.moveTo("n2");
+            assertEnds(job, "reset", 1);
+        }
+    }
+
     @SecondTier
     @Test
     void connectionInUseNeedsTheOptionAndEndsWithAnError() throws IOException {

@@ -40,6 +40,48 @@ class ProtectedJobsTest extends ProtectedJobLab {
         }
     }
 
+    @Test
+    void jobThatOrdersItsOwnCheckpointLearnsOfItsRestart() throws IOException {
+        String script = "set -e; fulcrum checkpoint; " + ScriptJob.PAUSE;
+        try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "exec $JOB >out 2>&1", script)) {
+            assertContains("checkpoint", job.text("out"));
+            signal(job, "KILL", "fulcrum-keeper");
+            awaitProtected(job, 3);
+            job.finish().requireSuccess();
+            assertEquals("job " + job.id() + " has restarted from this checkpoint", job.text("out"));
+        }
+    }
+
+    /** After the first resume, {@code $$} is not the pid that the node sees. */
+    @SecondTier
+    @Test
+    void jobHibernatesAndMigratesItself() throws IOException {
+        String script = "set -e; touch ready; fulcrum hibernate; fulcrum migrate --job $$ n3; hostname";
+        try (ScriptJob job = new ScriptJob(lab, script)) {
+            job.awaitState("stored");
+            job.order("resume", "n2").requireSuccess();
+            assertEquals(0, job.finish().status(), () -> job.text("out"));
+            assertEquals(("job " + job.id() + " has resumed\n").repeat(2) + "n3", job.text("out"));
+        }
+    }
+
+    @SecondTier
+    @Test
+    void otherRequestToTheDaemonIsNamedAsTheCause() throws IOException {
+        String script = """
+                exec /usr/bin/python3 - <<'END'
+                import os, socket, time
+                request = socket.socket(socket.AF_UNIX); request.connect('/run/fulcrum/fulcrum.sock')
+                open('ready', 'w')
+                while not os.path.exists('go'): time.sleep(0.05)
+                END
+                """;
+        try (ScriptJob job = new ScriptJob(lab, script)) {
+            assertContains("is a request to Fulcrum's daemon", job.migrate("n2").errors());
+            job.finish().requireSuccess();
+        }
+    }
+
     /** After the rollback, the directories have other inode numbers than those that find has seen. */
     @Test
     void checkpointWaitsForFindSoThatItsTreeCanReturn() throws IOException {

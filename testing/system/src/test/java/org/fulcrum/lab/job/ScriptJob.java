@@ -46,7 +46,7 @@ final class ScriptJob implements AutoCloseable {
         directory = Files.createTempDirectory(lab.stateDirectory(), "job");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         Files.writeString(file("job.sh"), script);
-        for (String program : List.of("holdings.py", "copies.py", "scratch_steps.py", "large_files.py")) {
+        for (String program : List.of("holdings.py", "copies.py", "scratch_steps.py", "large_files.py", "ring.py")) {
             try (InputStream source = Objects.requireNonNull(ScriptJob.class.getResourceAsStream(program))) {
                 Files.copy(source, file(program));
             }

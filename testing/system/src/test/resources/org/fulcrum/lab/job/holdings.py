@@ -58,6 +58,16 @@ def orphan_in_a_session_without_leader():
 
 
 @check
+def deleted_pipe_that_never_had_a_writer():
+    os.mkfifo(scratch / 'debugger')
+    reading, poller = os.open(scratch / 'debugger', os.O_RDONLY | os.O_NONBLOCK), select.poll()
+    os.remove(scratch / 'debugger')
+    poller.register(reading)
+    yield
+    same(([], b''), (poller.poll(0), os.read(reading, 1)))
+
+
+@check
 def zombies():
     pids = fork(lambda: 7), fork(lambda: os.kill(os.getpid(), signal.SIGTERM))
     for pid in pids:

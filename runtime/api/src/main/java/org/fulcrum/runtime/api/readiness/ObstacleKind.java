@@ -45,7 +45,7 @@ public enum ObstacleKind {
             "use shared storage, or add the disk to run.scratch"),
     OTHER_SOCKET("job-descriptor", "socket that depends on its node", "let the program close the socket between uses"),
     DEVICE("job-descriptor", "open device", Remedies.WAIT),
-    IO_URING("job-mapping", "io_uring", "start Julia and Node.js with UV_USE_IO_URING=0"),
+    IO_URING("job-mapping", "io_uring", "turn io_uring off in the program"),
     KERNEL_MAPPING("job-mapping", "mapped device, huge pages or native AIO", Remedies.WAIT),
     SECCOMP("job-confined", "seccomp filter", "start the program without the filter"),
     NAMESPACE(

@@ -25,7 +25,8 @@ public final class CheckpointVerb extends MovingVerb {
     @Parameters(
             arity = "0..*",
             paramLabel = "JOB",
-            description = "The jobs: ids, Slurm ids, names, PIDs of their processes, or all.")
+            description =
+                    "The jobs: ids, Slurm ids, names, PIDs of their processes, or all. Default: the job that runs this command.")
     private List<String> words = List.of();
 
     @Mixin
@@ -38,7 +39,7 @@ public final class CheckpointVerb extends MovingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        return moveEach(filter.jobTargets(this, node, words), true, job -> {
+        return moveEach(filter.jobTargetsOrOwn(this, node, words), true, job -> {
             JsonObject request = request("job-checkpoint");
             request.addProperty("job", job);
             return send(node, request, "checkpoint ordered; `fulcrum jobs` shows its time");

@@ -32,7 +32,8 @@ public final class HibernateVerb extends MovingVerb {
     @Parameters(
             arity = "0..*",
             paramLabel = "JOB",
-            description = "The jobs: ids, Slurm ids, names, PIDs of their processes, or all.")
+            description =
+                    "The jobs: ids, Slurm ids, names, PIDs of their processes, or all. Default: the job that runs this command.")
     private List<String> words = List.of();
 
     @Mixin
@@ -66,7 +67,7 @@ public final class HibernateVerb extends MovingVerb {
         if (all) {
             return new PowerOffCommand(this, node).hibernate(nohup, resets.isSet());
         }
-        Targets jobs = filter.jobTargets(this, node, words);
+        Targets jobs = filter.jobTargetsOrOwn(this, node, words);
         if (dryRun) {
             return new DryRun(this, node, Job.STORAGE, nohup, resets.isSet()).check(jobs, _ -> true);
         }

@@ -174,9 +174,18 @@ public class JobFilter {
         warnOfSilentNodes(verb, answer);
         return jobs(verb, node, answer).stream()
                 .filter(orderTest(answer))
-                .filter(job -> !Tables.text(job, "id")
-                        .equals(Job.wholeId(Objects.requireNonNullElse(System.getenv("FULCRUM_JOB"), ""))))
+                .filter(job -> !Tables.text(job, "id").equals(ownJob()))
                 .toList();
+    }
+
+    /** Returns the id of the job that runs this command; empty outside a job. */
+    private static String ownJob() {
+        return Job.wholeId(Objects.requireNonNullElse(System.getenv("FULCRUM_JOB"), ""));
+    }
+
+    /** Like {@link #jobTargets}, but without words and filters, returns the job that runs this command. */
+    public final Targets jobTargetsOrOwn(Verb verb, LocalClient node, List<String> words) throws IOException {
+        return jobTargets(verb, node, words.isEmpty() && !isSet() && !ownJob().isEmpty() ? List.of(ownJob()) : words);
     }
 
     /** Returns the jobs that the words name, or else the selected jobs that have not ended. */

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.jobmanager.order.FoundJob;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
+import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
 
 /**
@@ -21,7 +22,7 @@ import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
  *
  * @param launchedProcess replaces a {@code fulcrum-run} by the process for which it stands in
  */
-record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<ProcessKey> launchedProcess) {
+record JobArgument(SiteJobAccess site, RequestFields fields, int callerPid, UnaryOperator<ProcessKey> launchedProcess) {
     private static final Pattern PART = Pattern.compile("(j-[a-z0-9]+|slurm/[^/]+)/(.+)");
 
     /** Returns whether the field has an id, and names neither a part nor a process. */
@@ -66,7 +67,18 @@ record JobArgument(SiteJobAccess site, RequestFields fields, UnaryOperator<Proce
 
     /** Returns the process that the field names; empty if the field has an id. */
     Optional<ProcessKey> process() throws OperatorException {
-        return ProcessKey.parse(fields.text("job"), site.self()).map(launchedProcess);
+        return ProcessKey.parse(withPidOfNode(fields.text("job")), site.self()).map(launchedProcess);
+    }
+
+    /** A job that has moved sees other pids than its node. Translates {@code $$} of the script that calls a command. */
+    private String withPidOfNode(String word) {
+        return !word.matches("[0-9]+")
+                ? word
+                : ProcFs.withAncestors(callerPid).stream()
+                        .filter(pid -> ProcFs.status(pid, "NSpid").orElse("").endsWith("\t" + word))
+                        .findFirst()
+                        .map(String::valueOf)
+                        .orElse(word);
     }
 
     /** Returns the id of the whole job, followed by the name of the part if the field has one. */

@@ -14,12 +14,14 @@ import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.runtime.api.request.JobOptions;
 import org.fulcrum.runtime.api.request.JobOrder;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.job.WaitingCommands;
 import org.fulcrum.runtime.jobmanager.order.FoundJob;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 
 /** Turns the requests of commands for one job into orders, and sends them to their leaders. */
-record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields, MoveReply reply) {
+record JobOrderVerbs(
+        SiteJobAccess site, JobArgument name, RequestFields fields, MoveReply reply, WaitingCommands commands) {
 
     private <R> CompletableFuture<R> send(JobKey job, boolean isForAllParts, JobAction<R> action) {
         return reply.operator().jobs().send(new JobOrder<>(job, isForAllParts, action));
@@ -59,8 +61,7 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
                             + " parts, which move one by one; name one, as in " + job.knownId() + "/"
                             + job.parts().getLast().name());
         }
-        return await(
-                job, send(job.key(), false, new JobAction.Migrate(Destination.parse(fields.text("to")), options())));
+        return order(job, job.key(), false, new JobAction.Migrate(Destination.parse(fields.text("to")), options()));
     }
 
     /**
@@ -70,7 +71,7 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
     JsonObject hibernate() throws OperatorException, IOException {
         FoundJob job = FoundJob.withParts(site.knownJob(Job.wholeId(name.id())), site);
         if (!job.partsToStore().isEmpty()) {
-            return await(job.first(), send(keyOf(job.first()), true, new JobAction.Hibernate(options())));
+            return order(job.first(), keyOf(job.first()), true, new JobAction.Hibernate(options()));
         }
         JsonObject answer = LocalReplies.ok("job", new JsonPrimitive(job.first().id()));
         answer.addProperty("accepted", true);
@@ -80,23 +81,44 @@ record JobOrderVerbs(SiteJobAccess site, JobArgument name, RequestFields fields,
     JsonObject checkpoint() throws OperatorException, IOException {
         JobRow job = site.knownJob(name.id());
         FoundJob.requireLiving(job);
-        return await(job, send(job.key(), false, new JobAction.Checkpoint()));
+        return order(job, job.key(), false, new JobAction.Checkpoint());
     }
 
     /** Checks the job here too, because a caller that does not wait may miss the leader's refusal. */
     JsonObject resume() throws OperatorException, IOException {
         FoundJob job = name.find();
         List<JobRow> unusedParts = job.partsToResume();
-        return await(
+        return order(
                 job.first(),
-                send(
-                        keyOf(job.first()),
-                        name.isWholeJob(),
-                        new JobAction.Resume(Destination.parse(fields.text("to")), options())));
+                keyOf(job.first()),
+                name.isWholeJob(),
+                new JobAction.Resume(Destination.parse(fields.text("to")), options()));
     }
 
-    private JsonObject await(JobRow job, CompletableFuture<MoveResult> result) throws OperatorException, IOException {
-        JsonObject answer = reply.await(move -> move.job().equals(Optional.of(job.id())), result);
+    /** Sends an order, and waits for its result. A caller inside the job gets no progress, because it cannot read. */
+    private JsonObject order(JobRow job, JobKey key, boolean isForAllParts, JobAction<MoveResult> action)
+            throws OperatorException, IOException {
+        boolean isCheckpoint = action instanceof JobAction.Checkpoint;
+        JsonObject resumed =
+                LocalReplies.frozenMove(true, isCheckpoint ? "has restarted from this checkpoint" : "has resumed");
+        JsonObject overtaken = LocalReplies.frozenMove(
+                false,
+                (isCheckpoint ? "has moved" : "has restarted") + " before this order was carried out; try again");
+        try (WaitingCommands.Command command = commands.add(
+                name.callerPid(),
+                new WaitingCommands.Order(
+                        Job.wholeId(job.id()),
+                        isCheckpoint,
+                        withNames(resumed, job).toString(),
+                        withNames(overtaken, job).toString()))) {
+            return withNames(
+                    reply.silentWhile(command::isInJob)
+                            .await(move -> move.job().equals(Optional.of(job.id())), send(key, isForAllParts, action)),
+                    job);
+        }
+    }
+
+    private JsonObject withNames(JsonObject answer, JobRow job) throws OperatorException {
         answer.addProperty("job", name.label(job));
         if (job.slurm() != null) {
             answer.addProperty("slurmId", job.slurm().id());

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.job.WaitingCommands;
 import org.fulcrum.runtime.jobmanager.order.SiteJobAccess;
 import org.fulcrum.runtime.jobmanager.readiness.DaemonSurvey;
 import org.fulcrum.runtime.jobmanager.survey.JobJson;
@@ -28,9 +29,14 @@ record JobVerbs(
     JsonObject answer(String verb) throws OperatorException, IOException {
         SiteJobAccess site = new SiteJobAccess(
                 member.membership(), view, fields.optionalText("home").orElse(member.self()));
-        JobArgument name = new JobArgument(site, fields, launchedProcess);
+        JobArgument name = new JobArgument(site, fields, callerPid, launchedProcess);
         JobQueries queries = new JobQueries(member, site, name, fields, callerPid);
-        JobOrderVerbs orders = new JobOrderVerbs(site, name, fields, reply);
+        JobOrderVerbs orders = new JobOrderVerbs(
+                site,
+                name,
+                fields,
+                reply,
+                member.nodeParts().map(local -> local.jobs().waitingCommands()).orElseGet(WaitingCommands::new));
         JobDrainVerbs drain = new JobDrainVerbs(site, fields);
         return switch (verb) {
             case "jobs" -> queries.list();

@@ -40,6 +40,18 @@ final class LocalReplies {
         return answer;
     }
 
+    /** Returns the answer that a command finds when its own job continues from an image. */
+    static JsonObject frozenMove(boolean isDone, String text) {
+        JsonObject result = new JsonObject();
+        result.addProperty("outcome", isDone ? "resumed" : "rolled-back");
+        result.addProperty("text", text);
+        result.add("warnings", new JsonArray());
+        JsonObject answer = ok("result", result);
+        answer.addProperty("ok", isDone);
+        answer.addProperty("accepted", true);
+        return answer;
+    }
+
     /** Waits for a result. Throws an error if there is no result after 15 s. */
     static <T> T await(CompletableFuture<T> answer) throws OperatorException {
         return awaitAtMost(answer, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS))

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveResult;
@@ -25,6 +26,15 @@ record MoveReply(ClusterOperator operator, RequestFields fields, VerbHandler.Pro
             throw new OperatorException("bad-request", "the wanted pause can be at most 1 h");
         }
         return millis;
+    }
+
+    /** Returns a reply that sends no progress while a condition holds. */
+    MoveReply silentWhile(BooleanSupplier isSilent) {
+        return new MoveReply(operator, fields, line -> {
+            if (!isSilent.getAsBoolean()) {
+                progress.send(line);
+            }
+        });
     }
 
     /** Returns the answer about the move of a process. */

@@ -17,6 +17,7 @@ import org.fulcrum.runtime.api.readiness.NodeReadiness;
 import org.fulcrum.runtime.api.readiness.Prospect;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.job.WaitingCommands;
 import org.fulcrum.runtime.job.examination.JobExaminer;
 import org.fulcrum.runtime.job.holding.JobRelays;
 import org.fulcrum.runtime.job.move.JobInspection;
@@ -246,6 +247,7 @@ public final class NodeSurvey {
                     hashes,
                     settings.scratchDirectories(),
                     settings.resetPeers(),
+                    new WaitingCommands(),
                     () -> neighboursOf(step),
                     () -> JobRelays.NONE,
                     Optional.empty(),

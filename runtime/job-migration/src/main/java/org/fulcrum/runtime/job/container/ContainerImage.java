@@ -12,14 +12,16 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param file the image file or the sandbox directory, as an index of {@code JobImage.files}
  * @param server one element for an image file
  * @param session the entries of the session directory; their paths begin with {@code ./}
- * @param versions the files of a sandbox directory that the job has open or mapped
+ * @param versions the files of a sandbox directory or of further layers that the job has open or mapped
+ * @param overlay one element if the image has further layers
  */
 public record ContainerImage(
         @Numbered(1) int file,
         @Numbered(2) List<Server> server,
         @Numbered(3) String sessionOptions,
         @Numbered(4) List<ScratchEntry> session,
-        @Numbered(5) List<Version> versions) {
+        @Numbered(5) List<Version> versions,
+        @Numbered(6) List<Overlay> overlay) {
     /** The place of the mounted image in the session directory. */
     public static final String CONTENT = "/rootfs";
 

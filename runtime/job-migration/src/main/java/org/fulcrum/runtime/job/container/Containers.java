@@ -161,6 +161,13 @@ public final class Containers {
         if (known.isPresent()) {
             return Optional.of(enterAgain(known.get()));
         }
+        MountPlan plan = new MountPlan(
+                MountTable.of(pid),
+                jobMounts(),
+                starter.flatMap(RunningStarter::session).map(RunningStarter.Session::device),
+                starter.isPresent() ? MountTable.of(starter.get().pid()).all() : List.of());
+        // Such an overlay marks its replaced directories with attributes that only root can read.
+        require(hasOwnUsers || plan.overlay().isEmpty(), "a setuid starter has mounted its overlay");
         if (!hasOwnUsers) {
             findings.warn(
                     Obstacle.CONFINED,
@@ -172,10 +179,7 @@ public final class Containers {
                 new ArrayList<>(),
                 hasOwnUsers ? innerId(pid, "uid_map") : scope.user().uid(),
                 hasOwnUsers ? innerId(pid, "gid_map") : scope.user().gid(),
-                new MountPlan(
-                        MountTable.of(pid),
-                        jobMounts(),
-                        starter.flatMap(RunningStarter::session).map(RunningStarter.Session::device)),
+                plan,
                 starter,
                 hasOwnUsers,
                 sharing("ns/user", pid, all, Found::firstPid)

@@ -23,13 +23,13 @@ public final class MountPlan {
             "mqueue",
             Container.Kind.MQUEUE);
     private static final Pattern KEPT_OPTION = Pattern.compile("(size|nr_inodes|mode|ptmxmode|hidepid|subset)=.*");
-    private static final Pattern IMAGE_LAYERS = Pattern.compile("ro,(seclabel,)?lowerdir=([^:,]*)"
-            + ContainerImage.POINTS + ":\\2" + ContainerImage.CONTENT + "(,(?!upperdir)[^,]*)*");
 
     private final List<MountLine> outer;
     private final Set<String> outerDevices;
     private final Optional<String> sessionDevice;
+    private final List<MountLine> ofStarter;
     private String sessionOptions = "";
+    private Overlay overlay = Overlay.PLAIN;
     private final List<Container.Mount> mounts = new ArrayList<>();
     private final Map<Integer, Container.Mount> mountsById = new HashMap<>();
     private final Map<String, Container.Mount> ownByDevice = new HashMap<>();
@@ -38,10 +38,12 @@ public final class MountPlan {
      * Compares the mounts of a container with those of its job.
      *
      * @param sessionDevice the device of Apptainer's session directory, such as {@code 0:45}
+     * @param ofStarter the mounts of Apptainer's starter
      * @throws IllegalArgumentException if the job's user could not make a mount again
      */
-    MountPlan(MountTable ofContainer, MountTable ofJob, Optional<String> sessionDevice) {
+    MountPlan(MountTable ofContainer, MountTable ofJob, Optional<String> sessionDevice, List<MountLine> ofStarter) {
         this.sessionDevice = sessionDevice;
+        this.ofStarter = ofStarter;
         outer = ofJob.visible();
         outerDevices = ofJob.devices();
         List<MountLine> inner = ofContainer.visible();
@@ -130,10 +132,8 @@ public final class MountPlan {
             sessionOptions = keptOptions(line);
             return new Container.Mount(Container.Kind.SESSION, line.point(), line.root(), line.flags(), 0);
         }
-        if (sessionDevice.isPresent()
-                && line.point().isEmpty()
-                && line.type().equals("overlay")
-                && IMAGE_LAYERS.matcher(line.options()).matches()) {
+        if (sessionDevice.isPresent() && line.point().isEmpty() && line.type().equals("overlay")) {
+            overlay = Overlay.parse(line.options(), this::pathOfLayer).orElseThrow(() -> unsupported(line));
             return new Container.Mount(Container.Kind.SESSION, "", ContainerImage.ROOT, line.flags(), 0);
         }
         if (sessionDevice.isPresent() && line.type().equals("sysfs")) { // only a setuid starter can mount a new one
@@ -154,6 +154,16 @@ public final class MountPlan {
                 line.device(), _ -> new Container.Mount(kind, line.point(), keptOptions(line), line.flags(), 0));
     }
 
+    /** Apptainer binds a directory into its session. Returns an empty path for any other layer. */
+    private String pathOfLayer(String place) {
+        return ofStarter.reversed().stream()
+                .filter(mount -> isIn(place, mount.point()))
+                .max(Comparator.comparingInt(mount -> mount.point().length()))
+                .filter(mount -> outerDevices.contains(mount.device()))
+                .map(mount -> sourceOf(bind(mount), place))
+                .orElse("");
+    }
+
     private static String keptOptions(MountLine line) {
         return Stream.of(line.options().split(","))
                 .filter(KEPT_OPTION.asMatchPredicate())
@@ -162,11 +172,18 @@ public final class MountPlan {
 
     /** Returns the paths of the job that the container binds. */
     public List<String> sources() {
-        return mounts.stream()
-                .filter(mount ->
-                        mount.kind() == Container.Kind.BIND && !mount.source().isEmpty())
-                .map(Container.Mount::source)
+        return Stream.concat(
+                        mounts.stream()
+                                .filter(mount -> mount.kind() == Container.Kind.BIND
+                                        && !mount.source().isEmpty())
+                                .map(Container.Mount::source),
+                        overlay.directories().stream())
                 .toList();
+    }
+
+    /** Returns what lies above the image of Apptainer, if that is more than the mount points. */
+    public Optional<Overlay> overlay() {
+        return Optional.of(overlay).filter(layers -> !layers.equals(Overlay.PLAIN));
     }
 
     /** Returns the options for the tmpfs of Apptainer's session. */

@@ -84,7 +84,7 @@ public record NewContainer(Container container, Agent first) {
         first.call(Nr.CLOSE, tree);
     }
 
-    private void createDirectory(String path) {
+    void createDirectory(String path) {
         if (first.call(Nr.MKDIR, path, 0755) == -Errno.ENOENT) {
             createDirectory(FileCalls.parent(path));
             first.call(Nr.MKDIR, path, 0755);

@@ -11,7 +11,9 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.job.JobRefused;
@@ -47,6 +49,19 @@ public record NewImage(ContainerImage image, Agent first) {
      */
     public int openSandbox(String path) {
         return first.require(ACTION, Nr.OPEN_TREE, AT_FDCWD, path, OPEN_TREE_CLONE);
+    }
+
+    /** Like {@link #openSandbox}, for the read-only layers. Returns their trees, by their paths. */
+    public Map<String, Integer> openLayers() {
+        return overlay().directories().stream()
+                .collect(Collectors.toMap(
+                        path -> path,
+                        path -> first.require(
+                                "opening the overlay " + path, Nr.OPEN_TREE, AT_FDCWD, path, OPEN_TREE_CLONE)));
+    }
+
+    private Overlay overlay() {
+        return image.overlay().isEmpty() ? Overlay.PLAIN : image.overlay().getFirst();
     }
 
     /** Mounts an image that is a directory. */
@@ -100,12 +115,22 @@ public record NewImage(ContainerImage image, Agent first) {
     /**
      * Fills the session, and mounts the overlay if the container has one. {@code agent} changes its working directory.
      */
-    public void complete(Container container, UserAgent agent, int session, ScratchWriter.Contents contents)
+    public void complete(
+            Container container,
+            UserAgent agent,
+            int session,
+            Map<String, Integer> layers,
+            ScratchWriter.Contents contents)
             throws IOException {
         agent.require(ACTION, Nr.FCHDIR, agent.give(session));
         ScratchWriter writer = new ScratchWriter(agent);
         writer.createAll(image.session(), contents);
         writer.finishAll(image.session());
+        layers.forEach((path, tree) -> {
+            String point = SESSION + Overlay.LAYERS + path;
+            new NewContainer(container, first).createDirectory(point);
+            first.require(ACTION, Nr.MOVE_MOUNT, tree, "", AT_FDCWD, point, MOVE_MOUNT_F_EMPTY_PATH);
+        });
         if (container.mounts().getFirst().source().equals(ContainerImage.ROOT)) {
             first.require(
                     ACTION,
@@ -114,13 +139,14 @@ public record NewImage(ContainerImage image, Agent first) {
                     SESSION + ContainerImage.ROOT,
                     "overlay",
                     MS_NODEV,
-                    "lowerdir=" + SESSION + ContainerImage.POINTS + ":" + SESSION + ContainerImage.CONTENT);
+                    overlay().mountOptions(SESSION));
         }
+        String top = image.overlay().isEmpty() ? ContainerImage.CONTENT : ContainerImage.ROOT;
         for (ContainerImage.Version file : image.versions()) {
-            if (!FileStatus.fromServer(first, SESSION + ContainerImage.CONTENT + file.path())
+            if (!FileStatus.fromServer(first, SESSION + top + file.path())
                     .map(now -> ContainerImage.Version.of(file.path(), now))
                     .equals(Optional.of(file))) {
-                throw changed(file.path() + " in its sandbox directory");
+                throw changed(file.path() + " in its sandbox directory" + (layers.isEmpty() ? "" : " or overlay"));
             }
         }
     }

@@ -39,8 +39,11 @@ final class NewContainers {
     private final Map<Integer, Mounted> imagesByFirstPid = new HashMap<>();
     private final ImageFingerprint.Cache fingerprints = new ImageFingerprint.Cache();
 
-    /** Descriptors of the runtime, and the server's pid in the job; 0 without a server. */
-    private record Mounted(int file, int session, int serverPid) {}
+    /**
+     * Descriptors of the runtime, and the server's pid in the job; 0 without a server. The container has the layers
+     * open.
+     */
+    private record Mounted(int file, int session, int serverPid, Map<String, Integer> layers) {}
 
     NewContainers(NewFamily family, JobImage image, DescriptorPool pool) {
         this.family = family;
@@ -62,9 +65,10 @@ final class NewContainers {
     }
 
     private Mounted mount(Container container, NewImage created, int file) throws IOException {
+        Map<String, Integer> layers = created.openLayers();
         if (created.image().server().isEmpty()) {
             int tree = created.openSandbox(FileCalls.link(RUNTIME, "/proc/self/fd/" + file));
-            Mounted mounted = new Mounted(file, pool.add(created.mountSession()), 0);
+            Mounted mounted = new Mounted(file, pool.add(created.mountSession()), 0, layers);
             created.mountSandbox(tree);
             return mounted;
         }
@@ -73,7 +77,7 @@ final class NewContainers {
                 .findFirst()
                 .orElseThrow();
         try (Agent server = family.startServer(starter)) {
-            Mounted mounted = new Mounted(file, pool.add(created.mountSession()), (int) server.call(Nr.GETPID));
+            Mounted mounted = new Mounted(file, pool.add(created.mountSession()), (int) server.call(Nr.GETPID), layers);
             created.mountFile(container, server, file, fingerprints);
             return mounted;
         }
@@ -91,7 +95,7 @@ final class NewContainers {
         if (mounted != null) {
             try (UserAgent agent = family.startUserAgent(0)) {
                 new NewImage(container.image().getFirst(), created.first())
-                        .complete(container, agent, mounted.session, contents);
+                        .complete(container, agent, mounted.session, mounted.layers, contents);
             }
         }
         created.mount(Objects.requireNonNull(sourcesByFirstPid.get(container.firstPid())));

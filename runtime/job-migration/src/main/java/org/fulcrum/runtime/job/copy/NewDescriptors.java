@@ -5,27 +5,34 @@ import static org.fulcrum.runtime.abi.SocketFlags.MSG_CMSG_CLOEXEC;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.abi.ParasiteLayout;
 import org.fulcrum.runtime.job.holding.EventPoll;
+import org.fulcrum.runtime.job.holding.Holding;
+import org.fulcrum.runtime.job.holding.IdleRing;
 import org.fulcrum.runtime.job.holding.MemberFiles;
 import org.fulcrum.runtime.job.holding.OpenFile;
 import org.fulcrum.runtime.job.holding.ProcessFile;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.memory.RingMappings;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.TraceeDescriptors;
+import org.fulcrum.runtime.platform.Vma;
 
 /** Gives a new process of a job its descriptors. Confined to the tracer thread. */
 record NewDescriptors(TracedProcess process, MemberFiles member, NewFiles files) {
     /** A received descriptor gets the lowest free number. In ascending order, that number is never one of the job's. */
     void receive() {
         List<MemberFiles.Descriptor> table = member.descriptors().stream()
-                .filter(descriptor -> !(files.describe(descriptor).content() instanceof ProcessFile))
+                .filter(descriptor ->
+                        !isCreatedByProcess(files.describe(descriptor).content()))
                 .toList();
         Set<Integer> numbers =
                 table.stream().map(MemberFiles.Descriptor::number).collect(Collectors.toSet());
@@ -60,18 +67,28 @@ record NewDescriptors(TracedProcess process, MemberFiles member, NewFiles files)
         }
     }
 
+    private static boolean isCreatedByProcess(Holding content) {
+        return content instanceof ProcessFile || content instanceof IdleRing;
+    }
+
     /**
-     * Opens the files in /proc/PID, and fills the epoll instances. The process must have its threads and its rights.
+     * Opens the files in /proc/PID, creates the io_urings, and fills the epoll instances. The process must have its
+     * threads and its rights.
      */
-    void complete() {
+    void complete(List<Vma> mappings) {
         SystemCalls calls = SystemCalls.in(process, process.leader());
+        Map<Vma, Integer> rings = new HashMap<>();
         for (MemberFiles.Descriptor descriptor : member.descriptors()) {
             OpenFile file = files.describe(descriptor);
+            int closesOnExec = descriptor.closesOnExec() ? O_CLOEXEC : 0;
             if (file.content() instanceof ProcessFile own) {
-                int closesOnExec = descriptor.closesOnExec() ? O_CLOEXEC : 0;
                 renumber(calls, own.openIn(calls, file.flags() | closesOnExec), descriptor.number(), closesOnExec);
+            } else if (file.content() instanceof IdleRing ring) {
+                renumber(calls, ring.createIn(calls, process.pid()), descriptor.number(), closesOnExec);
+                mappings.stream().filter(ring::isBehind).forEach(v -> rings.put(v, descriptor.number()));
             }
         }
+        RingMappings.map(process, rings);
         member.watches().forEach(watch -> EventPoll.add(calls, watch));
     }
 

@@ -270,8 +270,8 @@ public final class NewFiles implements AutoCloseable {
     /** Creates the pipe of a relay, and returns the pump's end. */
     public int createRelayPipe(Relay relay) {
         int capacity = Math.max(PIPE_BYTES, relay.queued().length);
-        int reading = new PipeEnd(relay.id(), "", capacity, relay.queued(), false).create(O_RDONLY, holdings);
-        int writing = new PipeEnd(relay.id(), "", capacity, new byte[0], false).create(O_WRONLY, holdings);
+        int reading = new PipeEnd(relay.id(), "", capacity, relay.queued(), false, false).create(O_RDONLY, holdings);
+        int writing = new PipeEnd(relay.id(), "", capacity, new byte[0], false, false).create(O_WRONLY, holdings);
         pipesByRelay.put(relay.id(), relay.isInput() ? reading : writing);
         return relay.isInput() ? writing : reading;
     }

@@ -162,7 +162,7 @@ public final class NewMember implements ImageReader.Member, AutoCloseable {
                             process,
                             numa,
                             captured.pageRuns().union(captured.kept().pages())));
-            descriptors.complete();
+            descriptors.complete(captured.image().mappings());
             MemberSettingsCalls.complete(
                     process, member.settings(), InterruptedWaits.clockNanos(process) - image.clockNanos());
             new SettingsCalls(process).apply(process.leader(), image.settings());

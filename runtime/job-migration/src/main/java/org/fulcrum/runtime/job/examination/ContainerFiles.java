@@ -62,7 +62,7 @@ public final class ContainerFiles implements AutoCloseable {
     private void checkSandbox(SessionFiles image, UserAgent ofJob, JobInventory inventory) {
         inImage(inventory.files()).stream()
                 .filter(file -> inventory.scope().isFrozen() || !file.has(UsedFile.Use.WRITTEN))
-                .filter(file -> image.lacks(file, ofJob))
+                .filter(file -> image.lacks(file, found.plan(), ofJob))
                 .forEach(
                         file -> inventory
                                 .findings()

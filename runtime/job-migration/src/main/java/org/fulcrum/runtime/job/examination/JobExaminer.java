@@ -19,6 +19,7 @@ import org.fulcrum.runtime.job.JobScope;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.PartLink;
 import org.fulcrum.runtime.job.ResetRules;
+import org.fulcrum.runtime.job.WaitingCommands;
 import org.fulcrum.runtime.job.container.Containers;
 import org.fulcrum.runtime.job.family.MemberChecks;
 import org.fulcrum.runtime.job.family.NodeTies;
@@ -73,6 +74,7 @@ public final class JobExaminer implements AutoCloseable {
             FileHashes hashes,
             List<String> scratchDirectories,
             PeerList resetPeers,
+            WaitingCommands commands,
             Supplier<List<ScratchClaims.Claimant>> neighbours,
             Supplier<JobRelays> relays,
             Optional<Mailboxes> mailboxes,
@@ -146,6 +148,7 @@ public final class JobExaminer implements AutoCloseable {
                         .filter(all -> new JobMailboxes(all, agent.user()).isOwn(pid, mapping))
                         .isPresent(),
                 batchSystem::standIns,
+                pid -> node.commands().answerFor(pid, job.id(), target.staysOnNode()),
                 target.staysOnNode(),
                 isFrozen);
         JobInventory inventory = JobInventory.of(members, scope, relays, root);

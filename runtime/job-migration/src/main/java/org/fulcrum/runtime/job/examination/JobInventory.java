@@ -144,7 +144,7 @@ public final class JobInventory implements AutoCloseable {
                                         used.ofLink(pid, "cwd").index(),
                                         used.ofLink(pid, "exe").index(),
                                         tables.getOrDefault(pid, List.of()),
-                                        used.mappedBy(pid),
+                                        used.mappedBy(pid, states),
                                         states.watchesOf(pid),
                                         states.locksOf(pid))));
         files = used.all();

@@ -39,7 +39,8 @@ public final class QuietMoment {
         if (busy.isPresent() && occasion.needsQuiet()) {
             throw new JobRefused(ObstacleKind.OUTSIDE_CONNECTION.blocker("the connection to "
                     + PlainText.ofBytes(busy.get().peer().word()) + " was in use for "
-                    + occasion.timeout().toSeconds() + " s, and a reset could cut its data short; try again later"
+                    + occasion.timeout().toSeconds()
+                    + " s, or the job awaited data on it; a reset could cut the data short; try again later"
                     + (occasion == ResetRules.Occasion.MOVE ? ", or use --reset-connections" : "")));
         }
     }

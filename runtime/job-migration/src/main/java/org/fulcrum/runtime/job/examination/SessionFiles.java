@@ -14,6 +14,7 @@ import org.fulcrum.runtime.job.container.ContainerImage;
 import org.fulcrum.runtime.job.container.ImageFingerprint;
 import org.fulcrum.runtime.job.container.ImageServers;
 import org.fulcrum.runtime.job.container.MountPlan;
+import org.fulcrum.runtime.job.container.Overlay;
 import org.fulcrum.runtime.job.container.RunningStarter;
 import org.fulcrum.runtime.job.holding.UsedFile;
 import org.fulcrum.runtime.job.scratch.ScratchEntry;
@@ -54,7 +55,9 @@ public final class SessionFiles implements AutoCloseable {
                     : List.of(ImageServers.describe(starter, fd, image.path(), fingerprints.of(image.index(), fd)));
         }
         starter.enterSession(agent);
-        Stream.of(ContainerImage.CONTENT, ContainerImage.ROOT, "/mountinfo").forEach(name -> listing.skip("." + name));
+        Stream.of(ContainerImage.CONTENT, ContainerImage.ROOT, Overlay.OF_KERNEL, "/mountinfo")
+                .forEach(name -> listing.skip("." + name));
+        listing.includeWhiteouts();
         listing.add(".", ".");
     }
 
@@ -72,15 +75,22 @@ public final class SessionFiles implements AutoCloseable {
     }
 
     /**
-     * Returns whether the sandbox directory lacks the version of a file that the job uses. An overlay does not show
-     * that such a file was deleted.
+     * Returns whether the sandbox directory and its further layers lack the version of a file that the job uses. An
+     * overlay does not show that such a file was deleted.
      */
-    boolean lacks(UsedFile file, UserAgent ofJob) {
+    boolean lacks(UsedFile file, MountPlan plan, UserAgent ofJob) {
         return server.isEmpty()
                 && file.status().type() == S_IFREG
-                && !FileStatus.of(ofJob, image.path() + file.innerPath())
-                        .map(now -> ContainerImage.Version.of(file.innerPath(), now))
-                        .equals(Optional.of(ContainerImage.Version.of(file.innerPath(), file.status())));
+                && !has(ofJob, image.path(), file)
+                && plan.overlay().stream()
+                        .noneMatch(overlay -> has(agent, "." + Overlay.CHANGES, file)
+                                || overlay.directories().stream().anyMatch(layer -> has(ofJob, layer, file)));
+    }
+
+    private static boolean has(UserAgent reader, String layer, UsedFile file) {
+        return FileStatus.of(reader, layer + file.innerPath())
+                .map(now -> ContainerImage.Version.of(file.innerPath(), now))
+                .equals(Optional.of(ContainerImage.Version.of(file.innerPath(), file.status())));
     }
 
     /** {@code inImage} are the files that the job uses in the container's root mount. */
@@ -91,9 +101,11 @@ public final class SessionFiles implements AutoCloseable {
                 plan.sessionOptions(),
                 entries(),
                 inImage.stream()
-                        .filter(file -> server.isEmpty() && file.status().type() == S_IFREG)
+                        .filter(file -> (server.isEmpty() || plan.overlay().isPresent())
+                                && file.status().type() == S_IFREG)
                         .map(file -> ContainerImage.Version.of(file.innerPath(), file.status()))
-                        .toList());
+                        .toList(),
+                plan.overlay().stream().toList());
     }
 
     @Override

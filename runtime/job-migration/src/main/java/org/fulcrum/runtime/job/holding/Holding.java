@@ -22,7 +22,8 @@ public sealed interface Holding
                 PidDescriptor,
                 FileWatcher,
                 BrokenConnection,
-                DatagramClient {
+                DatagramClient,
+                IdleRing {
     /**
      * Creates the object, and returns a descriptor of the runtime that the builder closes. Returns -1 if each holder
      * gets its descriptor in another way.

@@ -185,6 +185,7 @@ public final class HoldingReader {
             case "anon_inode:[timerfd]" -> TimerReader.read(file);
             case "anon_inode:[eventpoll]" -> EventPoll.read(file, this);
             case "anon_inode:[pidfd]" -> PidDescriptor.read(file, this);
+            case "anon_inode:[io_uring]" -> IdleRing.read(file, this);
             case "anon_inode:inotify" -> FileWatcher.read(file, this);
             default -> throw new Unmovable(Obstacle.DESCRIPTOR, "cannot be created on another node");
         };
@@ -303,6 +304,13 @@ public final class HoldingReader {
             diagnosis = files.own(scope.network().socket(AF_NETLINK, SOCK_DGRAM, NETLINK_SOCK_DIAG));
         }
         return diagnosis;
+    }
+
+    /** Returns whether the job has a descriptor of the io_uring behind a mapping. */
+    public boolean hasRing(Vma mapping) {
+        return descriptions.stream()
+                .anyMatch(file ->
+                        file.link().equals(mapping.path()) && file.status().inode() == mapping.inode());
     }
 
     boolean hasSocket(String key) {

@@ -60,13 +60,13 @@ public record MemberFiles(
 
     /**
      * Replaces the paths of mappings by numbers. Shared memory then counts as a file, whose content travels once for
-     * the whole job and not with each process. Leaves out the mappings of {@code Segment}s.
+     * the whole job and not with each process. Leaves out the mappings of {@code Segment}s and {@link IdleRing}s.
      */
     public List<Vma> withFileNumbers(List<Vma> mappings) {
         Map<String, Mapped> byInode = new HashMap<>();
         mapped.forEach(file -> byInode.put(file.device() + " " + file.inode(), file));
         return mappings.stream()
-                .filter(v -> !v.systemV())
+                .filter(v -> !v.systemV() && !v.ioUring())
                 .map(v -> {
                     Mapped file = byInode.get(v.device() + " " + v.inode());
                     if (file == null) {

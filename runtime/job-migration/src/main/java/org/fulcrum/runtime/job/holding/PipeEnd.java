@@ -10,6 +10,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_RDWR;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.PollEvents.POLLERR;
 import static org.fulcrum.runtime.abi.PollEvents.POLLHUP;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.FileCalls;
@@ -30,6 +32,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param path empty unless the pipe has a name
  * @param queued unread bytes; only one end has them
  * @param awaitsWriter whether this is the reader of a named pipe that no writer has opened yet
+ * @param isDeleted whether such a pipe has lost its name
  */
 @Numbered(4)
 public record PipeEnd(
@@ -37,7 +40,8 @@ public record PipeEnd(
         @Numbered(2) String path,
         @Numbered(3) int capacity,
         @Numbered(4) byte[] queued,
-        @Numbered(5) boolean awaitsWriter)
+        @Numbered(5) boolean awaitsWriter,
+        @Numbered(6) boolean isDeleted)
         implements Holding {
     /** Leaves the unread bytes in the pipe. */
     static PipeEnd read(Description end, HoldingReader job) throws Unmovable {
@@ -47,7 +51,8 @@ public record PipeEnd(
         // poll(2) also finds an end whose process this node cannot see.
         boolean otherEndIsOpen = (FileCalls.events(end.fd()) & (POLLHUP | POLLERR)) == 0;
         boolean hasName = end.link().startsWith("/") && end.status().links() > 0;
-        boolean awaitsWriter = hasName && !hasBothEnds && otherEndIsOpen && end.reads();
+        boolean awaitsWriter =
+                !hasBothEnds && otherEndIsOpen && end.reads() && (hasName || FileCalls.isAtEnd(end.fd()));
         if (!hasBothEnds && otherEndIsOpen && !awaitsWriter
                 || !job.outsiders().holding(end.fd()).isEmpty()) {
             throw Unmovable.shared();
@@ -55,7 +60,7 @@ public record PipeEnd(
         if ((end.flags() & O_DIRECT) != 0) {
             throw new Unmovable(Obstacle.DESCRIPTOR, "is a pipe for packets");
         }
-        if (awaitsWriter && !job.scope().isScratch(end.link())) {
+        if (awaitsWriter && hasName && !job.scope().isScratch(end.link())) {
             throw new Unmovable(
                     Obstacle.DESCRIPTOR, "is a named pipe outside the scratch directories, and has no writer yet");
         }
@@ -64,13 +69,20 @@ public record PipeEnd(
         }
         int capacity = (int) Kernel.call(Nr.FCNTL, end.fd(), F_GETPIPE_SZ);
         byte[] queued = reader.equals(Optional.of(end)) ? FileCalls.peek(end.fd()) : new byte[0];
-        return new PipeEnd(end.status().key(), hasName ? end.link() : "", capacity, queued, awaitsWriter);
+        return new PipeEnd(
+                end.status().key(),
+                hasName ? end.link() : "",
+                capacity,
+                queued,
+                awaitsWriter,
+                awaitsWriter && !hasName);
     }
 
     @Override
     public int create(int flags, HoldingBuilder job) {
         if (awaitsWriter && queued.length == 0) {
-            return job.own(job.agent().open(path, O_NONBLOCK)); // after a writer, poll(2) would report the end
+            // After a writer, and in a pipe that never had a name, poll(2) would report the end.
+            return isDeleted ? openDeleted(job) : job.own(job.agent().open(path, O_NONBLOCK));
         }
         Channel pipe = job.channels().computeIfAbsent(key, _ -> createPipe(job));
         // Two nodes with one kernel share a named pipe. It then still has the bytes.
@@ -85,6 +97,16 @@ public record PipeEnd(
         return access != O_RDWR && job.takesFirst(original)
                 ? original
                 : job.own(job.agent().reopen(original, access | O_NONBLOCK, "a pipe"));
+    }
+
+    private static int openDeleted(HoldingBuilder job) {
+        String name = "/tmp/.fulcrum-pipe-" + UUID.randomUUID();
+        job.agent().require("creating a named pipe", Nr.MKNOD, name, S_IFIFO | 0600, 0);
+        try {
+            return job.own(job.agent().open(name, O_NONBLOCK));
+        } finally {
+            job.agent().call(Nr.UNLINK, name);
+        }
     }
 
     private Channel createPipe(HoldingBuilder job) {

@@ -9,6 +9,7 @@ import static org.fulcrum.runtime.abi.SocketFlags.MSG_PEEK;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_DGRAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOCK_STREAM;
 import static org.fulcrum.runtime.abi.SocketFlags.SOL_SOCKET;
+import static org.fulcrum.runtime.abi.SocketFlags.SO_PEERCRED;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_SNDBUF;
 import static org.fulcrum.runtime.abi.SocketFlags.SO_TYPE;
 import static org.fulcrum.runtime.abi.SocketFlags.TCP_CLOSE;
@@ -21,7 +22,9 @@ import static org.fulcrum.runtime.linux.agent.SystemCalls.ints;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.struct;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
 import org.fulcrum.runtime.job.NameCaches;
@@ -83,6 +86,16 @@ public record SocketEnd(
         if (!state.peer().isEmpty() && FileCalls.name(peerPath).startsWith("munge.socket")) {
             throw new Unmovable(Obstacle.BUSY, "is a request to munge");
         }
+        if (!state.peer().isEmpty() && !peerPath.isEmpty() && leadsToDaemon(socket)) {
+            Optional<String> answer =
+                    job.scope().ownOrderAnswers().apply(socket.first().pid());
+            if (answer.isPresent()) {
+                return readAlone(socket, job).followedBy(answer.get());
+            }
+            if (job.scope().resets().occasion().needsQuiet()) {
+                throw new Unmovable(Obstacle.BUSY, "is a request to Fulcrum's daemon");
+            }
+        }
         boolean isStream = Descriptors.option(socket.fd(), SO_TYPE) == SOCK_STREAM;
         if (!state.peer().isEmpty() && !job.hasSocket(state.peer()) && !peerPath.equals(USER_DIRECTORY)) {
             Unmovable refusal = new Unmovable(
@@ -94,6 +107,21 @@ public record SocketEnd(
             return BrokenConnection.readLive(socket, new OutsidePeer.Unix(peerPath), refusal, job);
         }
         return isStream && hasError(socket) ? BrokenConnection.readFailed(socket, job) : read(socket, state, job);
+    }
+
+    /** The credentials of a peer begin with its pid. */
+    private static boolean leadsToDaemon(Description socket) {
+        return Descriptors.option(socket.fd(), SO_PEERCRED)
+                == ProcessHandle.current().pid();
+    }
+
+    private SocketEnd followedBy(String line) {
+        byte[] added = (line + "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] all = ByteBuffer.allocate(queued.length + added.length)
+                .put(queued)
+                .put(added)
+                .array();
+        return new SocketEnd(kind, key, peer, all, shutdown, address, peerAddress, messages);
     }
 
     private static boolean hasError(Description socket) {

@@ -88,10 +88,13 @@ public final class UsedFiles {
     }
 
     /** Returns the files that a process has mapped. */
-    public List<MemberFiles.Mapped> mappedBy(int pid) throws IOException {
+    public List<MemberFiles.Mapped> mappedBy(int pid, HoldingReader holdings) throws IOException {
         Map<String, MemberFiles.Mapped> mapped = new LinkedHashMap<>();
         List<Vma> mappings = ProcFs.mappings(pid);
         for (Vma v : mappings) {
+            if (v.ioUring() && holdings.hasRing(v)) {
+                continue;
+            }
             Optional<Reason> obstacle = obstacle(v);
             obstacle.ifPresent(blocker -> findings.add(blocker, pid));
             if (v.systemV()) {
@@ -156,9 +159,9 @@ public final class UsedFiles {
     private static Optional<Reason> obstacle(Vma v) {
         String path = v.path();
 
-        if (path.contains("[io_uring]")) {
+        if (v.ioUring()) {
             return Optional.of(ObstacleKind.IO_URING.blocker(
-                    "io_uring cannot move; start Julia and Node.js with UV_USE_IO_URING=0"));
+                    "it maps an io_uring whose descriptor is closed; wait until the process has ended"));
         }
         boolean isDevice = path.startsWith("/dev/") && !path.startsWith("/dev/shm/") && !path.startsWith("/dev/zero");
         boolean isOfKernel = Stream.of("/anon_hugepage", "/[aio]", "/secretmem", "anon_inode:", "socket:")

@@ -10,6 +10,7 @@ import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Protection;
+import org.fulcrum.runtime.job.WaitingCommands;
 import org.fulcrum.runtime.job.store.CheckpointPeers;
 import org.fulcrum.runtime.job.store.JobStore;
 import org.fulcrum.runtime.remotestart.JobOwner;
@@ -55,6 +56,9 @@ public interface JobHome {
 
     /** Returns the servers whose connections the site allows to reset. */
     PeerList resetPeers();
+
+    /** Returns the commands on this node that wait for the move of a job. */
+    WaitingCommands waitingCommands();
 
     /** Returns whether a drain of this node is ordered, so that the machine may shut down at any time. */
     boolean isDrained();

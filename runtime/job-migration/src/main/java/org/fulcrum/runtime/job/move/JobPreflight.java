@@ -104,6 +104,7 @@ public final class JobPreflight implements AutoCloseable {
                 context.moves().hashes(),
                 context.home().scratchDirectories(),
                 context.home().resetPeers(),
+                context.home().waitingCommands(),
                 () -> context.neighbours().of(job),
                 () -> context.pumps().snapshot(job.id()),
                 Optional.of(context.moves().mailboxes()),

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.scratch;
 import static org.fulcrum.runtime.abi.OpenFlags.R_OK;
 import static org.fulcrum.runtime.abi.OpenFlags.W_OK;
 import static org.fulcrum.runtime.abi.OpenFlags.X_OK;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
@@ -52,6 +53,7 @@ public final class ScratchListing {
     private final List<String> unreadable = new ArrayList<>();
     private final List<String> services = new ArrayList<>();
     private final Set<String> skipped = new HashSet<>();
+    private boolean includesWhiteouts;
     private int visited;
     private long likelyBytes;
 
@@ -115,6 +117,11 @@ public final class ScratchListing {
         skipped.add(path);
     }
 
+    /** Also lists the devices with the number 0, which mark the removed files of an overlay. */
+    public void includeWhiteouts() {
+        includesWhiteouts = true;
+    }
+
     /** Adds the entries of the directory {@code place}, which the job knows as {@code directory}. */
     public void add(String directory, String place) {
         FileStatus.of(agent, place + "/.").ifPresent(status -> {
@@ -163,7 +170,8 @@ public final class ScratchListing {
                 : names.names(path) || names.fitsPattern(path) ? Need.LIKELY : inherited;
         if (isDirectory) {
             addDirectory(path, place, status, need, depth);
-        } else if (List.of(S_IFREG, S_IFLNK, S_IFIFO, S_IFSOCK).contains(status.type())) {
+        } else if (List.of(S_IFREG, S_IFLNK, S_IFIFO, S_IFSOCK).contains(status.type())
+                || includesWhiteouts && status.type() == S_IFCHR && status.major() == 0 && status.minor() == 0) {
             addFile(path, place, status, need);
         }
     }

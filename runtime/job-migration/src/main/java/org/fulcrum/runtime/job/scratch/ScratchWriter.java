@@ -6,6 +6,7 @@ import static org.fulcrum.runtime.abi.OpenFlags.O_CREAT;
 import static org.fulcrum.runtime.abi.OpenFlags.O_EXCL;
 import static org.fulcrum.runtime.abi.OpenFlags.O_WRONLY;
 import static org.fulcrum.runtime.abi.StatLayout.S_IALLUGO;
+import static org.fulcrum.runtime.abi.StatLayout.S_IFCHR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFDIR;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFIFO;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFLNK;
@@ -71,7 +72,12 @@ public record ScratchWriter(UserAgent agent) {
         } else if (entry.type() == S_IFDIR) {
             agent.require(action, Nr.MKDIR, path, S_IRWXU);
         } else if (entry.target().isEmpty()) {
-            agent.require(action, Nr.MKNOD, path, (entry.type() == S_IFSOCK ? S_IFSOCK : S_IFIFO) | 0600, 0);
+            agent.require(
+                    action,
+                    Nr.MKNOD,
+                    path,
+                    (entry.type() == S_IFSOCK || entry.type() == S_IFCHR ? entry.type() : S_IFIFO) | 0600,
+                    0);
         } else {
             agent.require(action, entry.type() == S_IFLNK ? Nr.SYMLINK : Nr.LINK, entry.target(), path);
         }

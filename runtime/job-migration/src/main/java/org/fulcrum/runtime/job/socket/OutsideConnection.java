@@ -39,7 +39,7 @@ public record OutsideConnection(List<Holder> holders, String link, OutsidePeer p
         return FileCalls.number(fd, FIONREAD) == 0
                 && SocketState.isAcknowledged(fd)
                 && (peer instanceof OutsidePeer.Tcp
-                        ? TcpActivity.of(fd).isQuiet(() -> SocketWait.of(holders) != SocketWait.NONE)
+                        ? TcpActivity.of(fd).isQuiet(() -> SocketWait.isAwaited(holders))
                         : SocketWait.of(holders) != SocketWait.ALONE);
     }
 

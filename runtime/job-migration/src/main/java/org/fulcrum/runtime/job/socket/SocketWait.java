@@ -32,6 +32,21 @@ enum SocketWait {
                 .orElse(NONE);
     }
 
+    /** Returns whether a thread waits for a socket, or an event loop will wait for it when its work is done. */
+    static boolean isAwaited(List<Holder> holders) {
+        return of(holders) != NONE
+                || holders.stream()
+                        .anyMatch(socket -> Holder.allOf(socket.pid()).stream()
+                                .filter(other -> other.link().equals("anon_inode:[eventpoll]"))
+                                .anyMatch(epoll -> watchedBy(epoll).contains(socket.number())));
+    }
+
+    private static Set<Integer> watchedBy(Holder epoll) {
+        return epoll.info("tfd").stream()
+                .map(entry -> Integer.parseInt(entry.getFirst()))
+                .collect(Collectors.toSet());
+    }
+
     private static SocketWait of(int tid, int descriptor) {
         try {
             Set<Integer> awaited = awaitedBy(tid);
@@ -56,11 +71,7 @@ enum SocketWait {
                 BitSet.valueOf(new RemoteMemory().read(tid, second, Math.ceilDiv(count(first), Byte.SIZE))).stream()
                         .boxed()
                         .collect(Collectors.toSet());
-            case Nr.EPOLL_WAIT, Nr.EPOLL_PWAIT, Nr.EPOLL_PWAIT2 ->
-                new Holder(tid, (int) first)
-                        .info("tfd").stream()
-                                .map(entry -> Integer.parseInt(entry.getFirst()))
-                                .collect(Collectors.toSet());
+            case Nr.EPOLL_WAIT, Nr.EPOLL_PWAIT, Nr.EPOLL_PWAIT2 -> watchedBy(new Holder(tid, (int) first));
             default -> Set.of();
         };
     }

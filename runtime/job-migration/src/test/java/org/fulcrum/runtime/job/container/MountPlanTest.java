@@ -81,7 +81,29 @@ class MountPlanTest {
         }
     }
 
+    @Test
+    void layersOfApptainerKeepTheirPathsOverSeveralMigrations() {
+        String job = "1 1 8:1 / / rw - ext4 disk rw\n";
+        String starter =
+                job + "2 1 0:45 / /s rw - tmpfs tmpfs rw\n3 2 8:1 /home/env /s/overlay-images/0 ro - ext4 disk rw";
+        String root = "11 10 0:47 / / rw - overlay overlay rw,";
+        Overlay expected = new Overlay(List.of("/home/env/upper"), true, ",xino=on");
+        String original = "lowerdir=/s/overlay-images/0/upper:/s/overlay-lowerdir:/s/rootfs,upperdir=/s/tmpfs/upper,"
+                + "workdir=/s/tmpfs/work,uuid=null,xino=on";
+
+        for (String options : List.of(original, expected.mountOptions("/tmp"))) {
+            MountPlan plan = new MountPlan(
+                    new MountTable(root + options),
+                    new MountTable(job),
+                    Optional.of("0:45"),
+                    new MountTable(starter).all());
+            assertEquals(Optional.of(expected), plan.overlay(), options);
+            assertEquals(expected.directories(), plan.sources());
+        }
+        assertThrows(IllegalArgumentException.class, () -> plan(root + original, job, Optional.of("0:45")));
+    }
+
     private static MountPlan plan(String ofContainer, String ofJob, Optional<String> sessionDevice) {
-        return new MountPlan(new MountTable(ofContainer), new MountTable(ofJob), sessionDevice);
+        return new MountPlan(new MountTable(ofContainer), new MountTable(ofJob), sessionDevice, List.of());
     }
 }

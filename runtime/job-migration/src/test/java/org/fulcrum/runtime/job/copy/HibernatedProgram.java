@@ -24,6 +24,7 @@ import org.fulcrum.runtime.input.network.PeerList;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.ResetRules;
+import org.fulcrum.runtime.job.WaitingCommands;
 import org.fulcrum.runtime.job.examination.Examination;
 import org.fulcrum.runtime.job.examination.FileTarget;
 import org.fulcrum.runtime.job.examination.JobExaminer;
@@ -129,6 +130,7 @@ final class HibernatedProgram implements AutoCloseable {
                 hashes,
                 List.of(),
                 PeerList.NONE,
+                new WaitingCommands(),
                 List::of,
                 () -> JobRelays.NONE,
                 Optional.empty(),

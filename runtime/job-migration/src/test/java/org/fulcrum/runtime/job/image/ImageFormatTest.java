@@ -80,7 +80,7 @@ class ImageFormatTest {
                 .filter(path -> Stream.of("/16", "/8/7", "/8/9", "/8/4/1/MQUEUE", "/5/2/11")
                         .noneMatch(path::startsWith))
                 .toList();
-        ContainerImage image = new ContainerImage(0, List.of(), "", List.of(), List.of());
+        ContainerImage image = new ContainerImage(0, List.of(), "", List.of(), List.of(), List.of());
         List<OpenFile> freed = List.of(new OpenFile(0, new FreedStream()));
 
         assertEquals(

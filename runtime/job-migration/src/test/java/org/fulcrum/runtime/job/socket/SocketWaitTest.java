@@ -68,6 +68,18 @@ class SocketWaitTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"9, true", "other, false"})
+    void eventLoopAwaitsItsSocketsWhileItWorks(String watched, boolean isAwaited) throws IOException {
+        Process child = start("loop = watch(select.epoll(), " + watched + "); print(flush=True); time.sleep(99)");
+        try {
+            assertEquals("", child.inputReader().readLine());
+            assertEquals(isAwaited, SocketWait.isAwaited(connectionOf(child).holders()));
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         time.sleep(99)                                   | false
         serve(lambda: (server.send(b'x'), s.recv(1)))    | true

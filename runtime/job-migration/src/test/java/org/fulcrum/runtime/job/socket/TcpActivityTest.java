@@ -19,6 +19,20 @@ class TcpActivityTest {
         """)
     void connectionIsQuietBetweenRequests(
             String name, long sent, long received, boolean replies, boolean waits, boolean isQuiet) {
-        assertEquals(isQuiet, new TcpActivity(sent, received, replies).isQuiet(() -> waits), name);
+        assertEquals(isQuiet, new TcpActivity(sent, received, replies, true).isQuiet(() -> waits), name);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        log between two records,      600,  9000, false, false, true
+        log that has just been sent,  100,  9000, false, false, false
+        first request,               9000,  9100, false, true,  false
+        log after a handshake,       2000, 30000, true,  false, true
+        request after a long pause,  1000, 90000, true,  false, false
+        slow query,                 80000, 90000, true,  true,  false
+        """)
+    void connectionThatOnlySendsIsQuietUnlessItIsAwaited(
+            String name, long sent, long received, boolean hasReceived, boolean waits, boolean isQuiet) {
+        assertEquals(isQuiet, new TcpActivity(sent, received, false, hasReceived).isQuiet(() -> waits), name);
     }
 }

@@ -155,6 +155,16 @@ public final class FileCalls {
         }
     }
 
+    /** Returns whether a pipe is empty, and has no writer in any namespace. */
+    public static boolean isAtEnd(int pipe) {
+        try (DescriptorPool pool = new DescriptorPool()) {
+            ByteBuffer ends = ints(0, 0);
+            RUNTIME.require("creating a pipe", Nr.PIPE2, ends, O_NONBLOCK_CLOEXEC);
+            pool.add(ends.getInt(0));
+            return Kernel.call(Nr.TEE, pipe, pool.add(ends.getInt(Integer.BYTES)), 1, SPLICE_F_NONBLOCK) == 0;
+        }
+    }
+
     /** Returns the events of poll(2) that a descriptor of the runtime has now. */
     public static int events(int fd) {
         ByteBuffer entry = ints(fd, POLLIN);

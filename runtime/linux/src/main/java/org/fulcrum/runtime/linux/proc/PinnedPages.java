@@ -28,8 +28,8 @@ public final class PinnedPages {
         if (!ProcFs.status(pid, "VmPin").orElse("0 ").startsWith("0 ")) {
             return Optional.of("it has pinned memory for a device");
         }
-        String mappings = ProcFs.text(pid, "maps").orElse("");
-        if (mappings.contains("/[aio]") || mappings.contains("[io_uring]")) {
+        // Of io_urings, only those of libuv can migrate, which write no memory.
+        if (ProcFs.text(pid, "maps").orElse("").contains("/[aio]")) {
             return Optional.of("it uses asynchronous I/O");
         }
         try {
