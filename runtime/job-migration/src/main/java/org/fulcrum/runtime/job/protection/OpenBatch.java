@@ -55,14 +55,15 @@ final class OpenBatch {
 
     /** Sets aside the files in the batch's tree that the log does not know, if the job may have created them. */
     void undo() throws IOException {
-        if (start == null) {
+        UndoRecord batch = start;
+        if (batch == null) {
             return;
         }
         RollbackFiles files = others.files();
         recordedNames.addAll(unsettledDirectories.values());
-        Deque<String> unread = new ArrayDeque<>(files.status(start.path())
+        Deque<String> unread = new ArrayDeque<>(files.status(batch.path())
                 .filter(top -> top.type() == S_IFDIR)
-                .map(_ -> List.of(start.path()))
+                .map(_ -> List.of(batch.path()))
                 .orElse(List.of()));
         List<String> unknownDirectories = new ArrayList<>();
         while (!unread.isEmpty()) {
@@ -71,10 +72,10 @@ final class OpenBatch {
                 FileStatus file = files.status(path).orElse(null);
                 if (file != null && file.type() == S_IFDIR) {
                     unread.add(path);
-                    if (isUnknown(path, file, start)) {
+                    if (isUnknown(path, file, batch)) {
                         unknownDirectories.add(path);
                     }
-                } else if (file != null && isUnknown(path, file, start)) {
+                } else if (file != null && isUnknown(path, file, batch)) {
                     setAside(path, file);
                 }
             }
