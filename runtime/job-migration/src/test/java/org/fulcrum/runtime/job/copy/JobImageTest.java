@@ -3,6 +3,7 @@ package org.fulcrum.runtime.job.copy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.abi.Errno;
+import org.fulcrum.runtime.abi.Nr;
 import org.fulcrum.runtime.job.JobRefused;
 import org.fulcrum.runtime.job.holding.BrokenConnection;
 import org.fulcrum.runtime.job.holding.DatagramClient;
@@ -26,6 +29,7 @@ import org.fulcrum.runtime.job.holding.EventPoll;
 import org.fulcrum.runtime.job.holding.FileWatcher;
 import org.fulcrum.runtime.job.holding.FreedStream;
 import org.fulcrum.runtime.job.holding.Holding;
+import org.fulcrum.runtime.job.holding.IdleRing;
 import org.fulcrum.runtime.job.holding.OpenFile;
 import org.fulcrum.runtime.job.holding.PartConnection;
 import org.fulcrum.runtime.job.holding.PidDescriptor;
@@ -44,6 +48,7 @@ import org.fulcrum.runtime.job.ipc.IpcObject;
 import org.fulcrum.runtime.job.ipc.MessageQueue;
 import org.fulcrum.runtime.job.ipc.Segment;
 import org.fulcrum.runtime.job.ipc.SemaphoreSet;
+import org.fulcrum.runtime.linux.sys.Kernel;
 import org.fulcrum.runtime.platform.Numbered;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Tag;
@@ -126,6 +131,13 @@ class JobImageTest {
                         "e, p = os.eventfd(1), select.epoll(); p.register(e, select.EPOLLIN)",
                         "p.poll(0) == [(e, select.EPOLLIN)]"),
                 new Case(
+                        IdleRing.class,
+                        "e, p = select.epoll(), (ctypes.c_uint32 * 30)(); r = libc.syscall(425, 256, p); libc.mmap.restype = ctypes.c_void_p; "
+                                + "q = (ctypes.c_uint32 * 3072).from_address(libc.mmap(None, 12288, 3, 1, r, ctypes.c_long(0))); "
+                                + "libc.mmap(None, 16384, 3, 1, r, ctypes.c_long(1 << 28)); "
+                                + "submit = lambda n: q.__setitem__(p[11] // 4, n) or libc.syscall(426, r, 1, 1, 1, None, ctypes.c_long(0)); submit(1)",
+                        "submit(2) == 1 and q[p[21] // 4] == 2"),
+                new Case(
                         PidDescriptor.class,
                         "p = os.pidfd_open(os.fork() or pause() or os._exit(4))",
                         "os.waitid(os.P_PIDFD, p, os.WEXITED).si_status == 4"),
@@ -151,6 +163,13 @@ class JobImageTest {
                         "os.waitpid(child, 0)[1] >> 8 == 9"));
     }
 
+    /** A container's filter and the sysctl both refuse the call before the kernel reads its parameters. */
+    private static boolean allowsRings() throws IOException {
+        Path setting = Path.of("/proc/sys/kernel/io_uring_disabled");
+        return Kernel.call(Nr.IO_URING_SETUP, 1, 0) == -Errno.EFAULT
+                && (!Files.exists(setting) || Files.readAllLines(setting).equals(List.of("0")));
+    }
+
     /** The streams of a caller need a node; JobStreamsTest has them. PartsTest has the connections between parts. */
     @Test
     void eachKindHasACase() {
@@ -165,6 +184,7 @@ class JobImageTest {
     @ParameterizedTest
     @MethodSource("cases")
     void programKeepsItsState(Case state, @TempDir Path directory) throws IOException {
+        assumeTrue(state.kind() != IdleRing.class || allowsRings(), "this machine forbids io_uring");
         try (HibernatedProgram program = new HibernatedProgram(directory, state.statements(), state.check())) {
             JobImage image = program.description();
 
