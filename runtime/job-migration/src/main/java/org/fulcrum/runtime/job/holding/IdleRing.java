@@ -15,6 +15,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.linux.agent.DescriptorPool;
 import org.fulcrum.runtime.linux.agent.ProcessId;
 import org.fulcrum.runtime.linux.agent.SystemCalls;
+import org.fulcrum.runtime.linux.memory.RingMemory;
 import org.fulcrum.runtime.linux.proc.ProcFs;
 import org.fulcrum.runtime.linux.sys.Descriptors;
 import org.fulcrum.runtime.platform.Numbered;

@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.job.holding;
 
+import org.fulcrum.runtime.job.Relay;
 import org.fulcrum.runtime.platform.Numbered;
 
 /** A stream that the job gets as pipes. The texts are ids of {@link Relay}s; empty for an unused direction. */

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.holding;
+package org.fulcrum.runtime.linux.memory;
 
 import static org.fulcrum.runtime.abi.MapFlags.MAP_SHARED;
 import static org.fulcrum.runtime.linux.agent.SystemCalls.RUNTIME;
@@ -17,12 +17,12 @@ import org.fulcrum.runtime.platform.Vma;
 import org.fulcrum.runtime.work.SystemWork;
 
 /** The memory of an io_uring of libuv's size, mapped into the runtime (io_uring_setup(2)). */
-final class RingMemory implements AutoCloseable {
-    static final int ENTRIES = 256;
-    static final int SETUP_BYTES = 120;
-    static final int QUEUES_BYTES = 12 << 10;
-    static final int REQUESTS_BYTES = 16 << 10;
-    static final long REQUESTS_OFFSET = 0x1000_0000;
+public final class RingMemory implements AutoCloseable {
+    public static final int ENTRIES = 256;
+    public static final int SETUP_BYTES = 120;
+    public static final int QUEUES_BYTES = 12 << 10;
+    public static final int REQUESTS_BYTES = 16 << 10;
+    public static final long REQUESTS_OFFSET = 0x1000_0000;
 
     /** The places in struct io_uring_params that have the offsets of these fields. */
     private static final int SUBMISSION_HEAD = 40;
@@ -60,7 +60,7 @@ final class RingMemory implements AutoCloseable {
     }
 
     /** Maps a ring. Only the creator of a ring learns the offsets of its fields, so they come from a further ring. */
-    static RingMemory ofThisKernel(int fd) {
+    public static RingMemory ofThisKernel(int fd) {
         ByteBuffer parameters = struct(SETUP_BYTES);
         onOwnThread(() ->
                 Descriptors.close(RUNTIME.require("creating an io_uring", Nr.IO_URING_SETUP, ENTRIES, parameters)));
@@ -83,17 +83,17 @@ final class RingMemory implements AutoCloseable {
     }
 
     /** Returns the number of requests that the kernel has taken. */
-    long submitted() {
+    public long submitted() {
         return Integer.toUnsignedLong(get(SUBMISSION_HEAD));
     }
 
     /** Returns whether each request has had its completion. */
-    boolean isIdle() {
+    public boolean isIdle() {
         return get(SUBMISSION_HEAD) == get(COMPLETION_TAIL);
     }
 
     /** Returns whether the ring has libuv's sizes, and no other request than epoll_ctl(2) among its latest 256. */
-    boolean onlyControlsEpoll() {
+    public boolean onlyControlsEpoll() {
         return get(SUBMISSION_ENTRIES) == ENTRIES
                 && get(COMPLETION_ENTRIES) == 2 * ENTRIES
                 && IntStream.range(0, ENTRIES)
@@ -101,15 +101,15 @@ final class RingMemory implements AutoCloseable {
                         .allMatch(operation -> operation == EPOLL_CTL || operation == NO_OPERATION);
     }
 
-    byte[] layout() {
+    public byte[] layout() {
         return bytesOf(parameters.slice(SUBMISSION_HEAD, SETUP_BYTES - SUBMISSION_HEAD));
     }
 
-    byte[] queues() {
+    public byte[] queues() {
         return bytesOf(queues);
     }
 
-    byte[] requests() {
+    public byte[] requests() {
         return bytesOf(requests);
     }
 
@@ -120,7 +120,7 @@ final class RingMemory implements AutoCloseable {
     }
 
     /** Gives a new ring the state of an idle one. */
-    void restore(byte[] oldLayout, byte[] oldQueues, byte[] oldRequests) {
+    public void restore(byte[] oldLayout, byte[] oldQueues, byte[] oldRequests) {
         if (!Arrays.equals(oldLayout, layout())) {
             throw new IllegalStateException("the kernel of this node has another layout of io_uring; choose a node with"
                     + " the job's former kernel");

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.job.holding;
+package org.fulcrum.runtime.job;
 
 import org.fulcrum.runtime.platform.Numbered;
 
