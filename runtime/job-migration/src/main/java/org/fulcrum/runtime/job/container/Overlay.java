@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.fulcrum.runtime.platform.Numbered;
 
 /**
- * What Apptainer has put above an image. native-btl/guard/node_paths.c recognizes a writable overlay too.
+ * Apptainer's layers above an image. native-btl/guard/node_paths.c recognizes a writable overlay too.
  *
  * @param directories the read-only layers of {@code --overlay} as paths of the job, the top one first
  * @param isWritable whether the session has the container's changes, as with {@code --writable-tmpfs}
@@ -23,8 +23,10 @@ public record Overlay(
     /** The place of the changes in the session directory. */
     public static final String CHANGES = "/tmpfs/upper";
 
+    private static final String WORK = "/tmpfs/work";
+
     /** The kernel creates this directory at each mount, and lets nobody read it. */
-    public static final String OF_KERNEL = "/tmpfs/work/work";
+    public static final String OF_KERNEL = WORK + "/work";
 
     /** A new session has each read-only layer below this directory, under its path in the job. */
     static final String LAYERS = "/layers";
@@ -32,7 +34,6 @@ public record Overlay(
     /** An image without further layers. */
     static final Overlay PLAIN = new Overlay(List.of(), false, "");
 
-    private static final String WORK = "/tmpfs/work";
     private static final Pattern MOUNT = Pattern.compile("r[ow],(?:seclabel,)?lowerdir=(?<layers>(?:[^:,]*:)*)"
             + "(?<session>[^:,]*)" + ContainerImage.POINTS + ":\\k<session>" + ContainerImage.CONTENT
             + "(?<changes>,upperdir=\\k<session>" + CHANGES + ",workdir=\\k<session>" + WORK + ")?"

@@ -298,7 +298,7 @@ static long threads(const char *file)
 	return errors + check_counters(workers, counters) + read_own_window();
 }
 
-/* --- What Open MPI implements with shared memory ------------------------------------------------------------------ */
+/* --- Calls for which Open MPI uses shared memory ------------------------------------------------------------------ */
 
 static long shared(const char *file)
 {
