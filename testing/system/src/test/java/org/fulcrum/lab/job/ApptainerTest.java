@@ -292,12 +292,16 @@ class ApptainerTest extends ProtectedJobLab {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--overlay $(mktemp -d -p $PWD)", "--underlay"})
-    void unknownLayoutGetsOneReason(String option) throws IOException {
+    @CsvSource({
+        "--overlay $(mktemp -d -p $PWD), wait",
+        "--underlay, wait",
+        "--writable-tmpfs, start the container with --unsquash"
+    })
+    void unknownLayoutGetsOneReason(String option, String remedy) throws IOException {
         try (ScriptJob job = new ScriptJob(
                 lab, Apptainer.SETUP + EXEC + option + " $IMAGES/image.sif sh -c '" + ScriptJob.PAUSE + "'")) {
             assertLinesMatch(
-                    List.of("cannot move", " *blocker job-confined: Apptainer .*"),
+                    List.of("cannot move", " *blocker job-confined: Apptainer .*; " + remedy + ".*"),
                     job.explain("n2").text().lines().toList());
             job.finish().requireSuccess();
         }

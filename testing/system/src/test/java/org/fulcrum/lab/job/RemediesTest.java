@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RemediesTest {
     private static final String PROGRAM = """
         exec /usr/bin/python3 -u - <<'END'
-        import ctypes, mmap, os, signal, socket, sqlite3, subprocess, tempfile, time
+        import ctypes, mmap, os, signal, socket, sqlite3, struct, subprocess, tempfile, threading, time
         libc = ctypes.CDLL(None)
         def step(done, next):
             with open(done + '.new', 'w') as file: file.write(str(os.getpid()))
@@ -38,6 +38,10 @@ class RemediesTest {
         def trace():
             pid = os.fork() or time.sleep(999)
             assert libc.ptrace(0x4206, pid, None, None) == 0; return pid
+        def confine():
+            allow = ctypes.create_string_buffer(struct.pack('HBBI', 6, 0, 0, 0x7fff0000))
+            def install(): libc.prctl(38, 1, 0, 0, 0); assert libc.prctl(22, 2, struct.pack('HP', 1, ctypes.addressof(allow))) == 0
+            return subprocess.Popen(['sleep', '999'], preexec_fn=install).pid
         OBSTACLE
         step('ready', 'advised')
         REMEDY
@@ -64,6 +68,9 @@ class RemediesTest {
         process | f = data('r'); w = open('data', 'a'); m = mmap.mmap(f.fileno(), 0, prot=1) | after the file is closed | w.close() | process
         process | t = timer(2) | real time | libc.syscall(226, t); timer(1) | process
         job | t = timer(2) | real time | libc.syscall(226, t); timer(1) | job
+        job | p = confine() | without the filter | os.kill(p, 9); os.wait() | job
+        job | assert libc.unshare(0x14000000) == 0 | one by one | pass | process
+        job | threading.Thread(target=lambda: (libc.unshare(0x200), time.sleep(999)), daemon=True).start(); time.sleep(1) | one by one | pass | process
         job | t = trace() | end the tracing | os.kill(t, 9); os.wait() | job
         job | p = subprocess.Popen(['sleep', '999']); p.send_signal(signal.SIGSTOP) | kill -CONT | p.send_signal(signal.SIGCONT); __import__('atexit').register(p.kill) | job
         job | d = sqlite3.connect(tempfile.mkdtemp() + '/db'); d.execute('create table t(n)') | WAL | d.execute('pragma journal_mode=WAL').fetchall(); d.execute('select * from t') | job

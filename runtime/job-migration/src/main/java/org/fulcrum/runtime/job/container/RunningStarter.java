@@ -59,6 +59,15 @@ public record RunningStarter(int pid, int program, List<Integer> servers, Option
         }
         List<String> names =
                 servers.stream().map(ApptainerProcesses::nameOf).sorted().toList();
+        if (names.size() == 2
+                && names.getLast().startsWith("squashfuse")
+                && servers.stream().anyMatch(RunningStarter::servesTemporaryOverlay)) {
+            throw refusal(
+                    pid,
+                    "keeps the changes of --writable-tmpfs or --compat with fuse-overlayfs, whose files only the"
+                            + " container itself may read",
+                    "start the container with --unsquash, or from a sandbox directory");
+        }
         if (names.size() > 1 || !names.stream().allMatch(name -> name.startsWith("squashfuse"))) {
             throw refusal(pid, "uses " + String.join(" and ", names) + ", but only one squashfuse can migrate");
         }
@@ -73,6 +82,10 @@ public record RunningStarter(int pid, int program, List<Integer> servers, Option
                 ApptainerProcesses.isReplacement(pid)
                         ? sessionOfReplacement(pid)
                         : sessionOfOriginal(pid, servers, ofJob)));
+    }
+
+    private static boolean servesTemporaryOverlay(int server) {
+        return ProcFs.text(server, "cmdline").orElse("").contains("/session" + Overlay.CHANGES + ",");
     }
 
     private static Optional<Session> sessionOfReplacement(int pid) {
@@ -148,7 +161,11 @@ public record RunningStarter(int pid, int program, List<Integer> servers, Option
 
     /** Returns the only reason that a job with such a container gets. All further ones would follow from it. */
     public static JobRefused refusal(int pid, String cause) {
-        return new JobRefused(ObstacleKind.NAMESPACE.blocker("Apptainer (process " + pid + ") " + cause
-                + "; wait for the end of the container, and see docs/users/containers.md"));
+        return refusal(pid, cause, "wait for the end of the container, and see docs/users/containers.md");
+    }
+
+    private static JobRefused refusal(int pid, String cause, String remedy) {
+        return new JobRefused(
+                ObstacleKind.NAMESPACE.blocker("Apptainer (process " + pid + ") " + cause + "; " + remedy));
     }
 }

@@ -108,7 +108,10 @@ public final class MemberChecks {
             if (RESTRICTIONS.stream()
                     .anyMatch(key -> !numbers(status, key).equals(List.of(0))
                             && !numbers(status, key).equals(numbers(model, key)))) {
-                findings.block(ObstacleKind.SECCOMP, pid, "the target node cannot apply its seccomp filter" + REMEDY);
+                findings.block(
+                        ObstacleKind.SECCOMP,
+                        pid,
+                        "the target node cannot apply its seccomp filter; " + ObstacleKind.SECCOMP.remedy());
             }
         }
         String label = ProcFs.text(pid, "attr/current").orElse("");
