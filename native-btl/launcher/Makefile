@@ -40,7 +40,7 @@ $(OUT)/fulcrum-slurm: $(wildcard ../slurm/*.[ch] ../keeper/signals.[ch] ../self/
 $(OUT)/inner-slurm.so: ../inner-slurm/preload.c Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -U_FORTIFY_SOURCE -fPIC -shared -o $@ $(filter %.c,$^) -ldl
 
-$(OUT)/mpich-finalize.so: ../mpich/finalize.c ../mpich/own_memory.c Makefile | $(OUT)
+$(OUT)/mpich-finalize.so: $(wildcard ../mpich/*.[ch]) Makefile | $(OUT)
 	$(CC) $(ALL_CFLAGS) -fPIC -shared -o $@ $(filter %.c,$^)
 
 # parasite.c and usage.c are copied into other processes. They have no libc and no data. Their linker scripts define the

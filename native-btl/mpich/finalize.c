@@ -6,30 +6,18 @@
  * library lets the ranks meet in a barrier of MPI. No message is under way after it, so the disconnects are left out.
  */
 #define _GNU_SOURCE
-#include <dlfcn.h>
-#include <stdbool.h>
-#include <stddef.h>
+#include "library.h"
 
 /* MPI_COMM_WORLD in the binary interface of MPICH. */
 #define WORLD 0x44000000
 
 static bool has_met_all_ranks;
 
-/* RTLD_NEXT alone does not find a library that a module of Python has loaded. */
-static void *loaded(const char *library)
-{
-	return dlopen(library, RTLD_LAZY | RTLD_NOLOAD);
-}
-
 int PMPI_Finalize(void)
 {
-	void *mpich = loaded("libmpich.so.12");
-
-	if (mpich == NULL)
-		mpich = loaded("libmpi.so.12");
-	if (mpich != NULL && loaded("libucp.so.0") != NULL)
-		has_met_all_ranks = ((int (*)(int))dlsym(mpich, "PMPI_Barrier"))(WORLD) == 0;
-	return ((int (*)(void))dlsym(mpich != NULL ? mpich : RTLD_NEXT, "PMPI_Finalize"))();
+	if (loaded_mpich() != NULL && loaded("libucp.so.0") != NULL)
+		has_met_all_ranks = ((int (*)(int))mpi_function("PMPI_Barrier"))(WORLD) == 0;
+	return ((int (*)(void))mpi_function("PMPI_Finalize"))();
 }
 
 int MPI_Finalize(void)

@@ -5,12 +5,10 @@
  * other process opens. A process with such a segment cannot move, because the segment has a name. So it gets none.
  */
 #define _GNU_SOURCE
-#include <dlfcn.h>
 #include <fcntl.h>
-#include <stdbool.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/mman.h>
+
+#include "library.h"
 
 static bool starts_with(const char *text, const char *prefix)
 {
@@ -19,10 +17,7 @@ static bool starts_with(const char *text, const char *prefix)
 
 static bool is_of_one_rank(const char *name)
 {
-	const char *no_local = getenv("MPIR_CVAR_NOLOCAL");
-
-	return no_local != NULL && strcmp(no_local, "1") == 0 &&
-	       (starts_with(name, "/mpich_shm_") || starts_with(name, "/mpich_vci_"));
+	return each_rank_is_a_node() && (starts_with(name, "/mpich_shm_") || starts_with(name, "/mpich_vci_"));
 }
 
 int shm_open(const char *name, int flags, mode_t mode)

@@ -125,6 +125,35 @@ class OtherMpisTest {
                 .toList();
     }
 
+    @Test
+    void sharedWindowOfMpichWorksOrNamesTheSettingThatItNeeds() throws IOException {
+        Mpi mpi = Mpi.NEW_MPICH;
+        String script =
+                Files.writeString(install(mpi).resolve("window.py"), """
+            import sys
+            from mpi4py import MPI
+            ranks = MPI.COMM_WORLD.Split_type(MPI.COMM_TYPE_SHARED) if sys.argv[1] == "node" else MPI.COMM_WORLD
+            window = MPI.Win.Allocate_shared(0 if ranks.rank else 1, 1, comm=ranks)
+            memory, _ = window.Shared_query(0)
+            if ranks.rank == 0: memory[0] = 42
+            window.Fence(); sys.stdout.write(f"{memory[0]}\\n"); window.Free()
+            """).toString();
+        String python = mpi.command("python3");
+
+        assertEquals(
+                "42\n42\n",
+                start(mpi, "window.py", "-n", "2", python, script, "node").end().requireSuccess());
+        String errors = start(mpi, "window.py", "-n", "2", python, script, "world")
+                .end()
+                .errors();
+        assertTrue(errors.contains("set MPIR_CVAR_NOLOCAL=0"), errors);
+        assertEquals(
+                "42\n42\n",
+                start(mpi, "window.py", "-genv", "MPIR_CVAR_NOLOCAL", "0", "-n", "2", python, script, "world")
+                        .end()
+                        .requireSuccess());
+    }
+
     /** Without the preloaded library, one of a few such jobs hangs. */
     @Test
     void jobsOfMpichEnd() throws IOException {
