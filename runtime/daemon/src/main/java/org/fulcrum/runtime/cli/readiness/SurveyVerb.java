@@ -1,5 +1,6 @@
 package org.fulcrum.runtime.cli.readiness;
 
+import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.BufferedReader;
@@ -9,6 +10,7 @@ import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import org.fulcrum.runtime.api.PlainText;
 import org.fulcrum.runtime.api.readiness.ClusterReadiness;
 import org.fulcrum.runtime.api.readiness.UnseenNode;
 import org.fulcrum.runtime.cli.text.CommandException;
+import org.fulcrum.runtime.cli.text.DurationConverter;
 import org.fulcrum.runtime.cli.text.ExitStatus;
 import org.fulcrum.runtime.cli.text.TemporaryPrograms;
 import org.fulcrum.runtime.cli.text.Verb;
@@ -28,6 +31,7 @@ import org.fulcrum.runtime.member.config.ConfigFile;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import org.fulcrum.runtime.member.socket.NoNodeException;
 import org.fulcrum.runtime.platform.DefaultPaths;
+import org.fulcrum.runtime.slurm.history.HistoryReport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,15 +44,18 @@ import picocli.CommandLine.Option;
             "",
             "Needs no daemon and no change to Slurm. Only reads, and never stops or traces a process. Run it as root.",
             "With a daemon, the survey covers the cluster. Without one, it covers the Slurm jobs of this node.",
+            "--history reads Slurm's accounting instead, and estimates the gain of slurm.timeout and slurm.defragment.",
             "",
             "Exit status 3: some nodes were not surveyed. Exit status 1: no node was surveyed.",
             "",
             "Examples:",
             "  fulcrum survey",
-            "  pdsh -w n[1-64] fulcrum survey --local --json 2>&1 | fulcrum survey --merge -"
+            "  pdsh -w n[1-64] fulcrum survey --local --json 2>&1 | fulcrum survey --merge -",
+            "  fulcrum survey --history --since 90d"
         })
 public final class SurveyVerb extends Verb {
     private static final int MAX_LINE_CHARS = 16 << 20;
+    private static final Duration DEFAULT_PERIOD = Duration.ofDays(30);
 
     @Option(
             names = "--merge",
@@ -56,6 +63,20 @@ public final class SurveyVerb extends Verb {
             arity = "1..*",
             description = "Merge results of --json, as pdsh or clush print them; - is the standard input.")
     private List<String> merged = List.of();
+
+    @Option(
+            names = "--history",
+            paramLabel = "FILE",
+            arity = "0..*",
+            description = "Read past jobs from sacct, or from its saved outputs; - is the standard input.")
+    private @Nullable List<String> history;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "The period for which --history asks sacct (default: 30d).")
+    private @Nullable Duration since;
 
     @Option(names = "--local", description = "Survey only this node.")
     private boolean isLocal;
@@ -75,6 +96,12 @@ public final class SurveyVerb extends Verb {
     @Override
     public Integer call() {
         try {
+            if (since != null && !List.of().equals(history)) {
+                throw CommandException.usage("--since needs --history without a file");
+            }
+            if (history != null) {
+                return showHistory(history);
+            }
             if (!merged.isEmpty()) {
                 return show(merge());
             }
@@ -105,6 +132,24 @@ public final class SurveyVerb extends Verb {
         request.add("shared", directories);
         JsonObject answer = ask(node, request, Verb::ignoreProgress);
         return isOk(answer) ? show(ReadinessJson.readNodes(answer.get("survey"))) : printRefusal(answer);
+    }
+
+    private int showHistory(List<String> files) {
+        if (!merged.isEmpty() || isLocal || !shared.isEmpty() || config != null) {
+            throw CommandException.usage("--history excludes --merge, --local, --shared and --config");
+        }
+        HistoryReport report = HistoryReport.of(
+                        files.isEmpty()
+                                ? HistorySources.askSlurm(Objects.requireNonNullElse(since, DEFAULT_PERIOD))
+                                : HistorySources.readFiles(files))
+                .orElseThrow(() -> new CommandException(ExitStatus.REFUSED, "the accounting has no job that has run"));
+        if (json()) {
+            print(new GsonBuilder().serializeNulls().create().toJsonTree(report));
+        } else {
+            HistoryText.lines(report).forEach(out()::println);
+            out().flush();
+        }
+        return ExitStatus.DONE;
     }
 
     private ClusterReadiness withoutDaemon() {
