@@ -133,8 +133,11 @@ static void pass_on_signal(int signals, pid_t script)
 	if (warning_is_repeated(number, getenv(AWAITED_JOB) != NULL && (script == 0 || !is_leaving(script))))
 		return;
 	/* The question to the node can take long, and the script may begin to leave meanwhile. */
-	if (number == SIGTERM && (script == 0 || is_leaving(script) || ticket_job_is_aborted() || is_leaving(script)))
+	if (number == SIGTERM && (script == 0 || is_leaving(script) || ticket_job_is_aborted() || is_leaving(script))) {
+		if (script == 0)
+			ticket_report_timeout();
 		end_like(W_EXITCODE(0, SIGTERM));
+	}
 	if (script == 0)
 		sigaddset(&waiting[to_group], number);
 	else if (number != SIGCONT || !is_leaving(script))

@@ -163,6 +163,11 @@ void ticket_check_total_time(void)
 		      stderr);
 }
 
+void ticket_report_timeout(void)
+{
+	ask_node("slurm-end", CHECK_TIMEOUT_MILLIS);
+}
+
 const char *ticket_stored_job(void)
 {
 	return ticket_may_be_protected() ? await_decision("slurm-killed") : NULL;

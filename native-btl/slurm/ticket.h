@@ -32,4 +32,7 @@ bool ticket_may_be_protected(void);
 /* After the decision about the job network: prints a warning if the job may not get the total time that it asks for. */
 void ticket_check_total_time(void);
 
+/* Prints the command that continues the job, if the job was stored at its time limit. */
+void ticket_report_timeout(void);
+
 #endif

@@ -166,6 +166,8 @@ local wishes = {
             .. "of 1,024 bytes each and 4,000 bytes together"},
     {option = "total-time", variable = "FULCRUM_TOTAL_TIME", accepts = is_total_time,
         form = "a time above 0, such as 7-00:00", loss = "will end at its time limit"},
+    {option = "timeout", variable = "FULCRUM_TIMEOUT", form = "store or kill",
+        accepts = function(text) return text == "store" or text == "kill" end},
     {option = "network", variable = "FULCRUM_NETWORK", accepts = is_switch, form = "on or off", default = "on",
         loss = "will have no job network"},
     {option = "reset", variable = "FULCRUM_RESET", accepts = are_peers, separator = ",",
@@ -234,8 +236,8 @@ local function read_options(text, values, work_dir)
     end
     local options, unknown = options_in(words)
     if unknown then
-        return unknown:sub(1, 80) .. " is unknown; use --protect, --protect-except, --total-time, --network, --reset, "
-            .. "--resume, or off on a line of its own"
+        return unknown:sub(1, 80) .. " is unknown; use --protect, --protect-except, --total-time, --timeout, --network, "
+            .. "--reset, --resume, or off on a line of its own"
     end
     for _, option in ipairs(options) do
         local wish = option.wish
@@ -471,7 +473,7 @@ local function is_ahead_of_queue(job, ticket)
         if ticket:find(",first=") or ticket:find(",kept=") then
             return true
         end
-    elseif state and state ~= "running" and state ~= "protected" then
+    elseif state and state ~= "running" and state ~= "protected" and state ~= "timeout" then
         return true
     end
     return job.priority >= min_own_priority or names_own_reservation(job.resv_name)

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.decisions.DecisionsController;
 import org.fulcrum.views.decisions.DecisionsView;
+import org.fulcrum.views.decisions.RoomPane;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.events.EventsView;
 import org.fulcrum.views.job.JobPage;
@@ -96,7 +97,10 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
         programs = choice.addScreen(
                 ScreenName.PROGRAMS,
                 () -> new ProcessesView(operator, this, this, notices, palette, clock.getZone(), fxThread, background));
-        choice.addScreen(ScreenName.DECISIONS, () -> new DecisionsView(recommendations, this, this, notices));
+        choice.addScreen(
+                ScreenName.DECISIONS,
+                () -> new DecisionsView(
+                        recommendations, this, this, notices, new RoomPane(operator.jobs(), notices, fxThread)));
         choice.addScreen(
                 ScreenName.POLICY,
                 () -> new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread)));

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.job.JobSnapshot;
 import org.fulcrum.runtime.api.job.NodeNeed;
+import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffAnswer;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
@@ -163,6 +164,8 @@ public final class ScriptedJobs implements Jobs {
                     case JobAction.Checkpoint _ -> "checkpoint " + id;
                     case JobAction.Resume a ->
                         "resume " + subject + " " + a.to().word() + (a.options().acceptsChangedFiles() ? " force" : "");
+                    case JobAction.Resubmit _ -> "resubmit " + id;
+                    case JobAction.Update _ -> "update " + id;
                     case JobAction.Signal a -> "signal " + subject + " " + a.signal();
                     case JobAction.Cancel _ -> "cancel " + subject;
                 },
@@ -193,6 +196,16 @@ public final class ScriptedJobs implements Jobs {
     @Override
     public CompletableFuture<String> free(String node, String subject) {
         return ask("free " + subject, String.class);
+    }
+
+    @Override
+    public CompletableFuture<List<RoomDecision>> rooms(String asked) {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public CompletableFuture<RoomDecision> makeRoom(String asked, String job) {
+        return ask("make room for " + job, RoomDecision.class);
     }
 
     @Override

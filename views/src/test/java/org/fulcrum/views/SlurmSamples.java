@@ -153,6 +153,7 @@ public final class SlurmSamples {
                         Map.of(),
                         Optional.of(new SlurmOverview(NOW, "", 895, nodes)),
                         reboot,
-                        Map.of()));
+                        Map.of(),
+                        List.of()));
     }
 }

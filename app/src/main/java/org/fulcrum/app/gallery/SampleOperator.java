@@ -121,6 +121,7 @@ final class SampleOperator implements Operator {
                     case JobOrder<R> r when r.action() instanceof JobAction.Explain -> done(jobs.verdict(r.job()));
                     case JobRequest.Overview _ -> jobs.ofNode(node);
                     case JobRequest.SurveySlurm _ -> done(jobs.slurm());
+                    case JobRequest.ListRooms _ -> done(List.of());
                     case JobRequest.Readiness _ -> jobs.survey(node);
                     case Query.PlanSwitchOff _ -> jobs.planDrain(node);
                     case Query.ShowSwitchOff _ -> done(new SwitchOffState(false, List.of(), List.of()));

@@ -28,6 +28,7 @@ public final class DecisionsView extends VBox implements Screen {
     private static final String KEYS = "Arrow keys choose, Enter applies, Space shows the reasons";
 
     private final SteadyRecommendations recommendations;
+    private final RoomPane rooms;
     private final DecisionsModel model;
     private final DecisionsController controller;
     private final ObservableList<Row> rows = FXCollections.observableArrayList();
@@ -40,8 +41,13 @@ public final class DecisionsView extends VBox implements Screen {
 
     /** Creates a view of the recommendations of a window. The window passes each snapshot to them first. */
     public DecisionsView(
-            SteadyRecommendations recommendations, ProgramCommands commands, JobCommands jobs, Notice.Board notices) {
+            SteadyRecommendations recommendations,
+            ProgramCommands commands,
+            JobCommands jobs,
+            Notice.Board notices,
+            RoomPane rooms) {
         super(12);
+        this.rooms = rooms;
         this.recommendations = recommendations;
         model = new DecisionsModel(recommendations, commands);
         controller = new DecisionsController(recommendations, commands, jobs, notices);
@@ -57,7 +63,7 @@ public final class DecisionsView extends VBox implements Screen {
         held.setVisible(false);
         head.setAlignment(Pos.BASELINE_LEFT);
         prepareList();
-        getChildren().addAll(head, list, keys);
+        getChildren().addAll(rooms, head, list, keys);
         render();
     }
 
@@ -99,6 +105,7 @@ public final class DecisionsView extends VBox implements Screen {
 
     @Override
     public void show(SnapshotIndex cluster) {
+        rooms.show(cluster);
         model.apply(cluster);
         render();
         hold();

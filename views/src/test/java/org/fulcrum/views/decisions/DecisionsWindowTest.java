@@ -20,6 +20,7 @@ import org.fulcrum.views.Display;
 import org.fulcrum.views.ManualClock;
 import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Theme;
 import org.fulcrum.views.kit.Toasts;
@@ -47,7 +48,12 @@ class DecisionsWindowTest {
 
     @Start
     void start(Stage stage) {
-        view = new DecisionsView(steady, commands, commands, new Toasts());
+        view = new DecisionsView(
+                steady,
+                commands,
+                commands,
+                new Toasts(),
+                new RoomPane(new ScriptedJobs(), new Toasts(), Runnable::run));
         Scene scene = new Scene(view, 1100, 420);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);

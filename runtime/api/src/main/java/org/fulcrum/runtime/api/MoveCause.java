@@ -28,7 +28,11 @@ public enum MoveCause {
     /** The program is placed when it starts. */
     PLACEMENT,
     /** A site was detached. */
-    DETACH;
+    DETACH,
+    /** A Slurm job has reached its time limit, and leaves an image. */
+    TIMEOUT,
+    /** A Slurm job makes room for a job that waits. */
+    ROOM;
 
     /** Returns the cause with this word, or {@link #OTHER} if the word is unknown. */
     public static MoveCause parse(String word) {
@@ -47,7 +51,7 @@ public enum MoveCause {
     public boolean isForSpeed() {
         return switch (this) {
             case HOME, LOAD, SPEED, PLACEMENT -> true;
-            case ORDER, HOMECOMING, OTHER, PRIORITY, MEMORY, OVERDUE, DRAIN, DETACH -> false;
+            case ORDER, HOMECOMING, OTHER, PRIORITY, MEMORY, OVERDUE, DRAIN, DETACH, TIMEOUT, ROOM -> false;
         };
     }
 }

@@ -25,6 +25,7 @@ import org.fulcrum.runtime.cli.job.JobsVerb;
 import org.fulcrum.runtime.cli.job.KillVerb;
 import org.fulcrum.runtime.cli.job.ResolveVerb;
 import org.fulcrum.runtime.cli.job.ResumeVerb;
+import org.fulcrum.runtime.cli.job.UpdateVerb;
 import org.fulcrum.runtime.cli.job.WaitVerb;
 import org.fulcrum.runtime.cli.program.AdoptVerb;
 import org.fulcrum.runtime.cli.program.CancelVerb;
@@ -122,6 +123,7 @@ public final class CommandTree {
                         .setUnmatchedOptionsArePositionalParams(true)
                         .setPosixClusteredShortOptionsAllowed(false));
         verbs.put("checkpoint", CheckpointVerb::new);
+        verbs.put("update", UpdateVerb::new);
         verbs.put("hibernate", () -> new HibernateVerb(ownsProcess));
         verbs.put("resume", () -> new ResumeVerb(ownsProcess));
         verbs.put("resolve", ResolveVerb::new);

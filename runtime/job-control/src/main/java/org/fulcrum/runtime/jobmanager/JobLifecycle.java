@@ -13,6 +13,7 @@ import org.fulcrum.runtime.lifecycle.ports.JobPorts;
 import org.fulcrum.runtime.slurm.requeue.Requeues;
 import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
 import org.fulcrum.runtime.slurm.requeue.SlurmPorts;
+import org.fulcrum.runtime.slurm.room.RoomMaker;
 import org.fulcrum.runtime.wire.RecordStore;
 
 /**
@@ -23,6 +24,7 @@ record JobLifecycle(
         JobMover mover,
         JobDrain drain,
         SlurmJobs slurm,
+        RoomMaker rooms,
         StoredJobs stored,
         StoreWatch storeWatch,
         ProtectionStarts protectionStarts,
@@ -68,6 +70,7 @@ record JobLifecycle(
                 mover,
                 new JobDrain(mover, parts.drainedBy),
                 slurm,
+                new RoomMaker(ports, slurmPorts, parts.awaitsReboot),
                 new StoredJobs(ports, images, parts.userNames, slurm.stored()),
                 storeWatch,
                 starts,
@@ -78,6 +81,7 @@ record JobLifecycle(
     /** Slurm is first, because the other rules must see the handovers of the previous daemon. */
     void start() {
         slurm.start();
+        rooms.start();
         drain.start();
         storeWatch.start();
         protection.start();
@@ -94,7 +98,7 @@ record JobLifecycle(
     void pause() {
         Stream.of(JobOperation.DRAIN, JobOperation.RESTART, JobOperation.QUEUE_CHECK, JobOperation.PROTECTION)
                 .forEach(ports.controller()::removeRule);
-        Stream.of(Observations.Kind.DRAIN, Observations.Kind.STORE, Observations.Kind.GUARDS)
+        Stream.of(Observations.Kind.DRAIN, Observations.Kind.STORE, Observations.Kind.GUARDS, Observations.Kind.QUEUE)
                 .forEach(ports.observations()::stop);
     }
 }

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.jobmanager;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -29,6 +30,7 @@ import org.fulcrum.runtime.scheduling.JobDrainOrder;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 import org.fulcrum.runtime.slurm.requeue.SlurmJobs;
+import org.fulcrum.runtime.slurm.room.RoomMaker;
 
 /** Answers the requests about the jobs of a node. Thread-safe. */
 record JobRequests(
@@ -44,6 +46,7 @@ record JobRequests(
         StoreWatch storeWatch,
         ProtectedJobs protection,
         SlurmJobs slurm,
+        RoomMaker rooms,
         DaemonSurvey survey,
         IntFunction<String> userNames)
         implements JobRequestHandler {
@@ -109,6 +112,9 @@ record JobRequests(
                 JobJson.text(StoreReport.of(self, parts.store(), parts.moves(), r.reseals()));
             case JobRequest.HandOver r -> slurm.handOver(r, caller.node());
             case JobRequest.StoreParts r -> slurm.storeParts(r);
+            case JobRequest.ListRooms r -> viewOf(caller).isViewer() ? rooms.decisions(r, caller) : List.of();
+            case JobRequest.MakeRoom r -> rooms.apply(r, caller);
+            case JobRequest.MoveForRoom r -> new RoomMoves(orders.mover(), this::isAutomatic).move(r, caller);
             case JobRequest.Preempt r -> {
                 slurm.check(r.slurmId());
                 yield self;
@@ -123,6 +129,8 @@ record JobRequests(
             case JobAction.Hibernate a -> orders.hibernate(orders.movableJob(part, caller), a, caller);
             case JobAction.Checkpoint _ -> protection.checkpoint(orders.movableJob(part, caller));
             case JobAction.Resume a -> stored.resume(part.job(), a, caller);
+            case JobAction.Resubmit(long minutes) -> stored.resubmit(part.job(), minutes, caller);
+            case JobAction.Update a -> slurm.update(orders.controlledJob(part, caller), a);
             case JobAction.Signal(int signal) ->
                 part.isStored()
                         ? stored.kill(part.job(), signal, caller)
@@ -150,6 +158,13 @@ record JobRequests(
             parts.membership().reportNow();
         }
         return state;
+    }
+
+    private boolean isAutomatic(int pid) {
+        return parts.engine()
+                .homeProcess(pid)
+                .map(process -> process.terms().automatic())
+                .orElse(true);
     }
 
     private JobsForReboot forReboot() {

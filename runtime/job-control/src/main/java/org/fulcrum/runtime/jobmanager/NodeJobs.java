@@ -125,7 +125,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 new FenceCommand(parts.archive, parts.access));
         lifecycle = JobLifecycle.connect(
                 ports,
-                SlurmPorts.ofMachine(config, parts.slurm.watch(), parts.engine::activities),
+                SlurmPorts.ofMachine(config, parts.slurm.watch(), parts.engine),
                 new JobLifecycle.Parts(
                         events,
                         new UnguardedJobs(config.current().runDirectory()),
@@ -191,6 +191,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
                 storeWatch(),
                 protection(),
                 slurm,
+                lifecycle.rooms(),
                 survey,
                 this::userName);
     }

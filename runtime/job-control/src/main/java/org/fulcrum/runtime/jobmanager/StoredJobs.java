@@ -108,12 +108,15 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
         ImageLease lease = entry.lease().orElseThrow();
         boolean isInDoubt = lease.stage() == ImageLease.Stage.RESUMED && !present.contains(lease.node());
         boolean isCancelled = entry.isCancelled() && !isInDoubt;
+        Optional<StoredJob.Timeout> timeout =
+                entry.label().flatMap(label -> label.timeout().stream().findFirst());
         JobRow.Stored image = new JobRow.Stored(
                 JobListing.time(storedMillis(entry)),
                 entry.label().map(StoredJob::node).orElse(""),
                 entry.label().map(StoredJob::wholeFileBytes).orElse(0L),
                 entry.label().filter(StoredJob::resumesAutomatically).isPresent() && !isCancelled,
-                isInDoubt || present.contains(lease.node()) ? lease.node() : "");
+                isInDoubt || present.contains(lease.node()) ? lease.node() : "",
+                timeout.map(mark -> JobListing.time(mark.expiresMillis())).orElse(null));
         String detail;
         if (isInDoubt) {
             detail = lease.node() + " may have resumed it, and does not answer";
@@ -151,7 +154,13 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                 isCancelled ? 128 + SIGTERM : null,
                 detail,
                 List.of(),
-                job.isOfSlurm() ? new JobRow.Slurm(job.slurmId(), AwayUsage.NONE) : null,
+                job.isOfSlurm()
+                        ? new JobRow.Slurm(
+                                job.slurmId(),
+                                AwayUsage.NONE,
+                                timeout.map(StoredJob.Timeout::handle).orElse(null),
+                                null)
+                        : null,
                 null,
                 image,
                 JobRow.partsOf(
@@ -190,10 +199,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                 throw new OperatorException(
                         Obstacle.SLURM.code(), "Slurm chooses the node of job " + id + "; resume it without a node");
             }
-            return slurm.resume(
-                    ofSlurm.get().job(),
-                    ofSlurm.get().memoryBytes(),
-                    action.options().acceptsChangedFiles());
+            return slurm.resume(entry, action.options().acceptsChangedFiles());
         }
         String node = action.to().word();
         if (node.equals(ports.self())) {
@@ -206,6 +212,16 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
             throw new OperatorException("unknown-node", node + " is no node of this site; see `fulcrum nodes`");
         }
         return images.ask(node, id, action.options(), caller);
+    }
+
+    /** Returns the id of the new Slurm job. */
+    String resubmit(String id, long minutes, Caller caller) throws OperatorException {
+        StoreEntry entry = images.controlledEntry(id, caller);
+        if (slurmJobs(List.of(entry)).isEmpty()) {
+            throw new OperatorException(
+                    Obstacle.SLURM.code(), "job " + id + " is no Slurm job; resume it without --time");
+        }
+        return slurm.resubmit(entry, minutes);
     }
 
     /** Returns the name of this node. */
@@ -232,7 +248,9 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
                             + " is stored, so it cannot take this signal; resume it first, or end it with TERM or KILL");
         }
         images.end(entry, signal, caller);
-        slurmJobs(List.of(entry)).forEach(slurm::cancel);
+        if (!slurmJobs(List.of(entry)).isEmpty()) {
+            slurm.cancel(entry);
+        }
         return 1;
     }
 

@@ -19,7 +19,8 @@ public final class Observations implements AutoCloseable {
         DRAIN,
         GUARDS,
         STORE,
-        SLURM
+        SLURM,
+        QUEUE
     }
 
     /** Reads one source, and reports to the controller. */

@@ -209,6 +209,28 @@ public final class SlurmController {
                 "--wrap=" + script));
     }
 
+    /**
+     * Submits a job for a user, whose limits and priority apply. Its script does nothing, and gets the proxy if the
+     * site adds that. Returns its id.
+     *
+     * @param variables such as {@code A=1}
+     */
+    public String submitAs(int uid, int gid, List<String> variables, List<String> options) throws IOException {
+        return submit(Stream.of(
+                        List.of("env", "FULCRUM_PROXY=on"),
+                        variables,
+                        List.of(
+                                "sbatch",
+                                "--parsable",
+                                "--uid=" + Integer.toUnsignedString(uid),
+                                "--gid=" + Integer.toUnsignedString(gid),
+                                "--export=ALL"),
+                        options,
+                        List.of("--wrap=false"))
+                .flatMap(List::stream)
+                .toList());
+    }
+
     /** Cancels the jobs that some arguments of scancel select. Jobs that have ended are no error. */
     public void cancel(String... selection) throws IOException {
         link.run(Stream.concat(Stream.of("scancel", "--quiet"), Stream.of(selection))

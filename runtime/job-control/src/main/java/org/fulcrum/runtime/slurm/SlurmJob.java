@@ -44,7 +44,16 @@ public record SlurmJob(
         Times times,
         JobStreams streams,
         String reservation,
-        String adminComment) {
+        String adminComment,
+        Queueing queueing) {
+    /**
+     * The job's place in the queue. The lists of nodes may be empty.
+     *
+     * @param requestedNodes the value of {@code --nodelist}
+     * @param plannedNodes the nodes on which the backfill scheduler expects to start the job
+     */
+    public record Queueing(long priority, String requestedNodes, String plannedNodes) {}
+
     /** For whom the job runs. The account and the QOS are empty without accounting. */
     public record Owner(int uid, int gid, String account, String qos) {}
 
@@ -138,6 +147,8 @@ public record SlurmJob(
             "Reservation",
             "Licenses",
             "ExcNodes",
+            "ReqNodes",
+            "SchedNodes",
             "Feature",
             "admin_comment");
 
@@ -241,7 +252,8 @@ public record SlurmJob(
                         number.applyAsLong("Deadline")),
                 new JobStreams(text.apply("WorkDir"), text.apply("STDIN"), text.apply("STDOUT"), text.apply("STDERR")),
                 text.apply("Reservation"),
-                text.apply("admin_comment"));
+                text.apply("admin_comment"),
+                new Queueing(number.applyAsLong("PriorityLong"), text.apply("ReqNodes"), text.apply("SchedNodes")));
     }
 
     private static long memoryBytes(String resources) {
@@ -288,7 +300,8 @@ public record SlurmJob(
                 times,
                 streams,
                 reservation,
-                adminComment);
+                adminComment,
+                queueing);
     }
 
     /** Returns the limit that the job needs after a requeue, in whole minutes; 0 if it has no limit. */

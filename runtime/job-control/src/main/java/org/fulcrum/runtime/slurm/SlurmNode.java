@@ -77,7 +77,7 @@ public record SlurmNode(
     }
 
     /** Returns the names in a list or in an expression of features. */
-    static Set<String> words(String text) {
+    public static Set<String> words(String text) {
         return Pattern.compile("[^\\w.=-]+")
                 .splitAsStream(text)
                 .filter(word -> !word.isEmpty())

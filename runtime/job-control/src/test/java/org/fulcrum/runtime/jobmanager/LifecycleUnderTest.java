@@ -2,6 +2,7 @@ package org.fulcrum.runtime.jobmanager;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
@@ -37,7 +38,8 @@ public final class LifecycleUnderTest {
             SlurmPorts slurm,
             RecordStore<UnguardedJobs.Request> unguarded,
             RecordStore<PartTransfer> transfers,
-            Fencing fencing) {
+            Fencing fencing,
+            Predicate<String> awaitsReboot) {
         lifecycle = JobLifecycle.connect(
                 ports,
                 slurm,
@@ -47,7 +49,7 @@ public final class LifecycleUnderTest {
                         transfers,
                         fencing::tend,
                         new JobMoveTimes(Stream::empty),
-                        _ -> false,
+                        awaitsReboot,
                         () -> "root",
                         _ -> "ann"));
     }
@@ -117,23 +119,28 @@ public final class LifecycleUnderTest {
     }
 
     /** Carries out an order that one node sends to another. */
-    public MoveResult carryOut(JobRequest<MoveResult> request, Caller caller) throws OperatorException {
-        return switch (request) {
-            case PartStep<MoveResult> part
-            when part.action() instanceof JobAction.Hibernate ->
-                move(
-                        lifecycle
-                                .ports()
-                                .jobs()
-                                .jobOf(part.pid())
-                                .orElseThrow(() -> new OperatorException(Jobs.BUSY_CODE, "the job has just moved")),
-                        Job.STORAGE);
-            case PartStep<MoveResult> part
-            when part.action() instanceof JobAction.Resume resume ->
-                lifecycle.stored().resume(part.job(), resume, caller);
-            case JobRequest.HandOver handOver -> slurm().handOver(handOver, caller.node());
-            case JobRequest.StoreParts parts -> slurm().storeParts(parts);
-            default -> throw new IllegalArgumentException(request.toString());
-        };
+    public <R> R carryOut(JobRequest<R> request, Caller caller) throws OperatorException {
+        return request.cast(
+                switch (request) {
+                    case PartStep<R> part
+                    when part.action() instanceof JobAction.Hibernate ->
+                        move(
+                                lifecycle
+                                        .ports()
+                                        .jobs()
+                                        .jobOf(part.pid())
+                                        .orElseThrow(
+                                                () -> new OperatorException(Jobs.BUSY_CODE, "the job has just moved")),
+                                Job.STORAGE);
+                    case PartStep<R> part
+                    when part.action() instanceof JobAction.Resume resume ->
+                        lifecycle.stored().resume(part.job(), resume, caller);
+                    case JobRequest.HandOver handOver -> slurm().handOver(handOver, caller.node());
+                    case JobRequest.StoreParts parts -> slurm().storeParts(parts);
+                    case JobRequest.MoveForRoom move -> new RoomMoves(lifecycle.mover(), _ -> true).move(move, caller);
+                    case JobRequest.ListRooms list -> lifecycle.rooms().decisions(list, caller);
+                    case JobRequest.MakeRoom room -> lifecycle.rooms().apply(room, caller);
+                    default -> throw new IllegalArgumentException(request.toString());
+                });
     }
 }

@@ -64,6 +64,11 @@ public final class RebootUnderTest {
         shared.start();
     }
 
+    /** Returns whether a running reboot has not reached a node yet. */
+    public boolean awaitsReboot(String node) {
+        return store.isDue(node);
+    }
+
     /** Carries out a request that a rolling reboot sends. */
     public <R> R answer(NodeRequest<R> request, Caller caller) throws OperatorException {
         switch (request) {

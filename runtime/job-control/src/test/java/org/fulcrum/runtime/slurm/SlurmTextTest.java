@@ -173,8 +173,20 @@ class SlurmTextTest {
         assertEquals(
                 List.of(withReboots, withDrains, false),
                 Stream.of(
-                                new SlurmRules(true, false, Duration.ZERO, Set.of()),
-                                new SlurmRules(false, true, Duration.ZERO, Set.of()),
+                                new SlurmRules(
+                                        true,
+                                        false,
+                                        Duration.ZERO,
+                                        Set.of(),
+                                        SlurmRules.Timeouts.DEFAULT,
+                                        SlurmRules.Defragmentation.DEFAULT),
+                                new SlurmRules(
+                                        false,
+                                        true,
+                                        Duration.ZERO,
+                                        Set.of(),
+                                        SlurmRules.Timeouts.DEFAULT,
+                                        SlurmRules.Defragmentation.DEFAULT),
                                 SlurmRules.DEFAULT)
                         .map(rules -> node.causeToEmpty(rules).isPresent())
                         .toList());

@@ -57,6 +57,7 @@ public final class LogEvent {
     public static final Marker REBOOT_FAILED = MarkerFactory.getMarker("reboot.failed");
     public static final Marker SLURM_STATE = MarkerFactory.getMarker("slurm.state");
     public static final Marker SLURM_HANDOVER = MarkerFactory.getMarker("slurm.handover");
+    public static final Marker SLURM_ROOM = MarkerFactory.getMarker("slurm.room");
     public static final Marker SLURM_FAILED = MarkerFactory.getMarker("slurm.failed");
     public static final Marker GUEST_KILLED = MarkerFactory.getMarker("guest.killed");
     public static final Marker GUEST_DISTURBED = MarkerFactory.getMarker("guest.disturbed");

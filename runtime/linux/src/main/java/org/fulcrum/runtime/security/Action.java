@@ -19,6 +19,7 @@ public enum Action {
     DRAIN(Role.OPERATOR, "drain a node"),
     CORDON(Role.OPERATOR, "cordon a node"),
     UNDRAIN(Role.OPERATOR, "undrain a node"),
+    DEFRAGMENT(Role.OPERATOR, "make room for a waiting job"),
     DISMISS(Role.OPERATOR, "dismiss the death of a node"),
     POLICY(Role.ADMIN, "change the policy of the cluster"),
     SITE(Role.ADMIN, "detach a site or attach it again"),

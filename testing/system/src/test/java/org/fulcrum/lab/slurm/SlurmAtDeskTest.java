@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("views.maintenance")
 @Tag("window")
 @SecondTier
-class SlurmAtDeskTest extends SlurmSite {
+class SlurmAtDeskTest extends ScheduleSite {
     private static final Path LOG = Path.of("target", "slurm-at-desk.log");
     private static final Duration COUNTING_TIME = Duration.ofSeconds(15);
 
@@ -92,6 +93,24 @@ class SlurmAtDeskTest extends SlurmSite {
             console.typeIfShown("#question-confirm", "SPACE");
             return job.field("State").equals(state);
         });
+    }
+
+    @Test
+    void recommendedRoomIsMadeWithTheKeyboard() throws IOException {
+        try (Closeable _ = configureNodes("slurm.defragment=recommend", "slurm.defragment.wait=10");
+                BatchJob first = fragment();
+                ConsoleAtDesk console = new ConsoleAtDesk(lab, LOG)) {
+            String wide = first.submit("--exclusive -J filler -t 60 -o /dev/null --wrap 'touch wide'");
+            awaitText("recommended", "fulcrum decisions");
+            console.press("#screen-decisions");
+            console.read(".room-promise", "Moving 1 job lets job " + wide + " start now");
+            console.pictures("room-recommended");
+            console.type("#apply-room", "SPACE");
+            first.await("wide");
+            console.read(".room-detail", "result: job " + wide + " started");
+            console.pictures("room-made");
+            assertEquals(1, finish(first));
+        }
     }
 
     @Test

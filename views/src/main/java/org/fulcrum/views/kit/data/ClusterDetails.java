@@ -8,6 +8,7 @@ import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobSnapshot;
+import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 
@@ -19,6 +20,7 @@ import org.fulcrum.runtime.api.reboot.RebootProgress;
  * @param partners whose guests each node accepts, by node
  * @param slurm empty if the site has no Slurm
  * @param formerJobs the latest jobs that their nodes no longer list, by id
+ * @param rooms the plans for waiting Slurm jobs, the latest first
  */
 public record ClusterDetails(
         Map<String, HomeJobs> jobs,
@@ -26,7 +28,8 @@ public record ClusterDetails(
         Map<String, NodePartners> partners,
         Optional<SlurmOverview> slurm,
         RebootProgress reboot,
-        Map<String, JobSnapshot> formerJobs) {
+        Map<String, JobSnapshot> formerJobs,
+        List<RoomDecision> rooms) {
     /** The details before the first answer. */
     public static final ClusterDetails NONE = new ClusterDetails(Map.of(), Access.UNKNOWN, Map.of());
 
@@ -39,7 +42,7 @@ public record ClusterDetails(
 
     /** Creates the details of a site without Slurm and without a reboot. */
     public ClusterDetails(Map<String, HomeJobs> jobs, Access access, Map<String, NodePartners> partners) {
-        this(jobs, access, partners, Optional.empty(), RebootProgress.NONE, Map.of());
+        this(jobs, access, partners, Optional.empty(), RebootProgress.NONE, Map.of(), List.of());
     }
 
     /** Returns the details of an earlier time, of which only the jobs are known. */

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
@@ -55,9 +56,11 @@ final class DetailsFetcher {
     private final Question accessQuestion = new Question();
     private final Question partnersQuestion = new Question();
     private final Question slurmQuestion = new Question();
+    private final Question roomsQuestion = new Question();
     private final Question rebootQuestion = new Question();
     private final AtomicInteger openQuestions = new AtomicInteger();
     private volatile Optional<SlurmOverview> slurm = Optional.empty();
+    private volatile List<RoomDecision> rooms = List.of();
     private volatile RebootProgress reboot = RebootProgress.NONE;
     private volatile Access access = Access.UNKNOWN;
     private volatile Map<String, NodePartners> partners = Map.of();
@@ -133,7 +136,10 @@ final class DetailsFetcher {
                 answer -> reboot = answer);
         askForJobs(snapshot, now, interval);
         askForSlurm(snapshot, now, interval / FASTER_FOR_SITE);
-        return new ClusterDetails(jobs, access, partners, slurm, reboot, formerJobs.byId());
+        SlurmIndex.askedNode(snapshot, jobs)
+                .ifPresent(node -> roomsQuestion.askIfDue(
+                        now, interval, 0, () -> operator.jobs().rooms(node), answer -> rooms = answer));
+        return new ClusterDetails(jobs, access, partners, slurm, reboot, formerJobs.byId(), rooms);
     }
 
     private void askForSlurm(ClusterSnapshot snapshot, long now, long interval) {

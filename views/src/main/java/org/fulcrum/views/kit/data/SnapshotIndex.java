@@ -22,6 +22,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.job.JobName;
+import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.reboot.RebootStage;
@@ -217,6 +218,11 @@ public final class SnapshotIndex {
 
     public JobIndex jobs() {
         return jobs;
+    }
+
+    /** Returns the plans for waiting Slurm jobs, the latest first. */
+    public List<RoomDecision> rooms() {
+        return details.rooms();
     }
 
     public SlurmIndex slurm() {

@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.JobKey;
+import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
@@ -130,5 +131,15 @@ public interface Jobs extends RequestSender {
      */
     default CompletableFuture<SlurmOverview> slurm(String asked, String node) {
         return sendTo(asked, new JobRequest.SurveySlurm(node));
+    }
+
+    /** Returns the plans that make room for waiting Slurm jobs, the latest first. Any node of Slurm can be asked. */
+    default CompletableFuture<List<RoomDecision>> rooms(String asked) {
+        return sendTo(asked, new JobRequest.ListRooms(true));
+    }
+
+    /** Carries out the recommended plan for a waiting Slurm job. */
+    default CompletableFuture<RoomDecision> makeRoom(String asked, String job) {
+        return sendTo(asked, new JobRequest.MakeRoom(job, true));
     }
 }

@@ -27,6 +27,15 @@ public sealed interface JobAction<R> {
     /** Resumes a stored job. A Slurm job takes only {@link Destination.Best}. */
     record Resume(Destination to, JobOptions options) implements JobAction<MoveResult> {}
 
+    /**
+     * Queues a job that has timed out as a new Slurm job, and returns the id of that job. With 0 minutes, the job gets
+     * its former limit.
+     */
+    record Resubmit(long minutes) implements JobAction<String> {}
+
+    /** Changes what happens to a running Slurm job at its time limit. With 0 minutes, its total time stays. */
+    record Update(long totalMinutes, Optional<Boolean> storesAtTimeout) implements JobAction<String> {}
+
     /** Sends a signal, and returns the number of processes. Waits at most 60 s for the end of a migration. */
     record Signal(int signal) implements JobAction<Integer> {}
 

@@ -6,6 +6,7 @@ import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.job.HomeJobs;
+import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.readiness.NodeReadiness;
 
@@ -66,6 +67,16 @@ public sealed interface JobRequest<R> extends NodeRequest<R>
      * Returns Slurm's nodes and jobs as a console needs them: one node completely, or all nodes if the name is empty.
      */
     record SurveySlurm(String node) implements OfNode<SlurmOverview> {}
+
+    /** Lists the plans that make room for waiting Slurm jobs. With {@code asksPlanner}, any node can answer. */
+    record ListRooms(boolean asksPlanner) implements OfNode<List<RoomDecision>> {}
+
+    /** Carries out the recommended plan for a waiting Slurm job. */
+    record MakeRoom(String job, boolean asksPlanner) implements OfNode<RoomDecision>, SlowRequest {}
+
+    /** Migrates a Slurm job of the asked node for such a plan. A trial only checks the migration. */
+    record MoveForRoom(String slurmId, String to, String reason, boolean isTrial)
+            implements OfNode<MoveResult>, SlowRequest {}
 
     /** Sends a host the limits of a Slurm job. The answer has the usage of its guests. */
     record SlurmLimits(String job, JsonText limits) implements OfNode<JsonText> {}

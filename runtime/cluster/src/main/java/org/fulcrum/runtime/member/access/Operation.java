@@ -109,6 +109,10 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                 on(Action.NODE_REQUEST, node, "hand job " + r.job() + " over to " + r.to().word());
             case JobRequest.StoreParts r ->
                 on(Action.NODE_REQUEST, node, "store the parts of Slurm job " + r.slurmId());
+            case JobRequest.ListRooms _ -> on(Action.VIEW, node, "plans for waiting jobs");
+            case JobRequest.MakeRoom r -> on(Action.DEFRAGMENT, node, "Slurm job " + r.job());
+            case JobRequest.MoveForRoom r ->
+                on(Action.NODE_REQUEST, node, "move Slurm job " + r.slurmId() + " to " + r.to());
             case JobRequest.Preempt r -> on(Action.NODE_REQUEST, node, "preempt Slurm job " + r.slurmId());
             case JobRequest.CheckStore r ->
                 r.reseals()
@@ -137,6 +141,17 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case JobAction.Hibernate a -> on(Action.HIBERNATE, node, step.pid(), job + flags(a.options()));
             case JobAction.Checkpoint _ -> on(Action.HIBERNATE, node, step.pid(), "checkpoint of " + job);
             case JobAction.Resume a -> on(Action.RESUME, node, job + " on " + a.to().word() + flags(a.options()));
+            case JobAction.Resubmit a -> on(Action.RESUME, node, job + " for " + a.minutes() + " min");
+            case JobAction.Update a ->
+                on(
+                        Action.CLASS,
+                        node,
+                        step.pid(),
+                        job
+                                + flag(a.totalMinutes() > 0, "total-time=" + a.totalMinutes())
+                                + a.storesAtTimeout()
+                                        .map(stores -> flag(true, "timeout=" + (stores ? "store" : "kill")))
+                                        .orElse(""));
             case JobAction.Signal a ->
                 on(
                         Action.KILL,

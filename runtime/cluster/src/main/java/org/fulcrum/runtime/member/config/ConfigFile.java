@@ -131,7 +131,9 @@ public final class ConfigFile {
                         .equals("site"),
                 checkpointDirectory(),
                 entries.path("checkpoint.key"),
-                new CheckpointRules(seconds("checkpoint.lease", CheckpointRules.DEFAULT.lease()), copyLimit()),
+                new CheckpointRules(
+                        seconds("checkpoint.lease", CheckpointRules.DEFAULT.lease()),
+                        bytes("checkpoint.copy.limit", CheckpointRules.DEFAULT.copyLimitBytes())),
                 slurmRules(),
                 new NodeConfig.RebootRules(
                         command("reboot.command"),
@@ -166,15 +168,37 @@ public final class ConfigFile {
                 Stream.of(matching("slurm.movable", "", "[\\w.,\\s-]*", "names of partitions, separated by commas")
                                 .split("[,\\s]+"))
                         .filter(name -> !name.isEmpty())
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                timeouts(),
+                new SlurmRules.Defragmentation(
+                        SlurmRules.Mode.valueOf(
+                                word("slurm.defragment", "off", "off|recommend|on", "off, recommend or on")
+                                        .toUpperCase(Locale.ROOT)),
+                        seconds("slurm.defragment.wait", SlurmRules.Defragmentation.DEFAULT.minWait())));
     }
 
-    private long copyLimit() throws InvalidFileException {
-        String text = value("checkpoint.copy.limit", CheckpointRules.DEFAULT.copyLimitBytes() + "B");
-        Matcher size = Pattern.compile("([0-9]{1,12}) ?([A-Za-z]+)").matcher(text);
+    private SlurmRules.Timeouts timeouts() throws InvalidFileException {
+        SlurmRules.Timeouts usual = SlurmRules.Timeouts.DEFAULT;
+        return new SlurmRules.Timeouts(
+                word("slurm.timeout", "kill", "store|kill", "store or kill").equals("store"),
+                slurmTime("slurm.timeout.minimum", usual.minimum()),
+                slurmTime("slurm.timeout.expiry", usual.expiry()),
+                bytes("slurm.timeout.budget", usual.budgetBytes()),
+                bytes("slurm.timeout.budget.user", usual.userBudgetBytes()));
+    }
+
+    private Duration slurmTime(String key, Duration defaultValue) throws InvalidFileException {
+        String text = value(key, Long.toString(defaultValue.toMinutes()));
+        return Durations.parseMinutes(text)
+                .orElseThrow(() -> entries.wrong(key, text, "a time such as 1h or 3d, or as in Slurm, 3-00:00"));
+    }
+
+    private long bytes(String key, long defaultValue) throws InvalidFileException {
+        String text = value(key, defaultValue + "B");
+        Matcher size = Pattern.compile("([0-9]{1,15}) ?([A-Za-z]+)").matcher(text);
         OptionalDouble unit = size.matches() ? Sizes.bytesPer(size.group(2)) : OptionalDouble.empty();
         if (unit.isEmpty()) {
-            throw entries.wrong("checkpoint.copy.limit", text, "a size with its unit, such as 1GiB");
+            throw entries.wrong(key, text, "a size with its unit, such as 1GiB");
         }
         return (long) (Long.parseLong(size.group(1)) * unit.getAsDouble());
     }

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.member.config;
 
 import java.time.Duration;
 import java.util.Set;
+import org.fulcrum.runtime.core.room.RoomPlanner;
 
 /**
  * The site's permissions for Fulcrum beside Slurm.
@@ -12,7 +13,31 @@ import java.util.Set;
  * @param movablePartitions {@code slurm.movable}: the partitions whose jobs get a job network
  */
 public record SlurmRules(
-        boolean followsReboots, boolean followsDrains, Duration maxTotalTime, Set<String> movablePartitions) {
+        boolean followsReboots,
+        boolean followsDrains,
+        Duration maxTotalTime,
+        Set<String> movablePartitions,
+        Timeouts timeouts,
+        Defragmentation defragmentation) {
     /** Nothing is allowed. */
-    public static final SlurmRules DEFAULT = new SlurmRules(false, false, Duration.ZERO, Set.of());
+    public static final SlurmRules DEFAULT =
+            new SlurmRules(false, false, Duration.ZERO, Set.of(), Timeouts.DEFAULT, Defragmentation.DEFAULT);
+
+    /** The keys that begin with {@code slurm.timeout}. */
+    public record Timeouts(boolean stores, Duration minimum, Duration expiry, long budgetBytes, long userBudgetBytes) {
+        public static final Timeouts DEFAULT =
+                new Timeouts(false, Duration.ofHours(1), Duration.ofDays(3), 1L << 40, 256L << 30);
+    }
+
+    /** The values of {@code slurm.defragment}. */
+    public enum Mode {
+        OFF,
+        RECOMMEND,
+        ON
+    }
+
+    /** {@code slurm.defragment} and {@code slurm.defragment.wait}. */
+    public record Defragmentation(Mode mode, Duration minWait) {
+        public static final Defragmentation DEFAULT = new Defragmentation(Mode.OFF, RoomPlanner.DEFAULT_WAIT);
+    }
 }

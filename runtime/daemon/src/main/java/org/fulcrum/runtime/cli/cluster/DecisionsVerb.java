@@ -5,9 +5,13 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.cli.text.ExitStatus;
 import org.fulcrum.runtime.cli.text.Tables;
 import org.fulcrum.runtime.cli.text.Verb;
+import org.fulcrum.runtime.cluster.json.ApiJson;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,7 +22,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Nodes update their recommendations every second. Automatic migrations are shown as long as the home node of",
-            "the process stores them.",
+            "the process stores them. With slurm.defragment, the plans that make room for waiting Slurm jobs follow.",
             "",
             "Exit status: 0 done; 1 with --apply, a move was refused or rolled back.",
             "",
@@ -45,19 +49,53 @@ public final class DecisionsVerb extends Verb {
                 moved.add(activity);
             }
         }
+        JsonArray rooms = rooms(node);
         if (apply) {
-            return applyAll(node, recommendations);
+            return applyAll(node, recommendations, rooms);
         }
         if (json()) {
             JsonObject both = new JsonObject();
             both.add("recommendations", recommendations);
             both.add("moved", moved);
+            both.add("rooms", rooms);
             print(both);
         } else {
-            lines(recommendations, moved).forEach(out()::println);
+            if (rooms.isEmpty() || !recommendations.isEmpty() || !moved.isEmpty()) {
+                lines(recommendations, moved).forEach(out()::println);
+            }
+            rooms.forEach(room -> RoomText.lines(roomIn(room)).forEach(out()::println));
             out().flush();
         }
         return ExitStatus.DONE;
+    }
+
+    /** The other decisions are shown even if the planner does not answer. */
+    private JsonArray rooms(LocalClient node) throws IOException {
+        JsonObject answer = node.ask(request("job-rooms"), Verb::ignoreProgress);
+        if (!isOk(answer) && !Tables.text(answer, "code").matches("unknown-verb|no-node")) {
+            warn("the plans for waiting Slurm jobs are missing: " + Tables.text(answer, "message"));
+        }
+        return isOk(answer) ? answer.getAsJsonArray("rooms") : new JsonArray();
+    }
+
+    private static RoomDecision roomIn(JsonElement room) {
+        return Objects.requireNonNull(ApiJson.readText(room.toString(), RoomDecision.class));
+    }
+
+    private int makeRoom(LocalClient node, RoomDecision offered, JsonArray results) throws IOException {
+        JsonObject request = request("job-make-room");
+        request.addProperty("job", offered.job());
+        JsonObject answer = node.ask(request, Verb::ignoreProgress);
+        if (!isOk(answer)) {
+            return fail(ExitStatus.REFUSED, Tables.text(answer, "message"));
+        }
+        RoomDecision room = roomIn(answer.get("room"));
+        results.add(answer.get("room"));
+        if (!json()) {
+            RoomText.lines(room).forEach(out()::println);
+            out().flush();
+        }
+        return room.state() == RoomDecision.State.FAILED ? ExitStatus.REFUSED : ExitStatus.DONE;
     }
 
     private static List<String> lines(JsonArray recommendations, JsonArray moved) {
@@ -66,9 +104,13 @@ public final class DecisionsVerb extends Verb {
                 : Tables.decisions(recommendations, moved);
     }
 
-    private int applyAll(LocalClient node, JsonArray recommendations) throws IOException {
-        int status = ExitStatus.DONE;
+    private int applyAll(LocalClient node, JsonArray recommendations, JsonArray rooms) throws IOException {
         JsonArray results = new JsonArray();
+        Optional<RoomDecision> offered = rooms.asList().stream()
+                .map(DecisionsVerb::roomIn)
+                .filter(room -> room.state() == RoomDecision.State.RECOMMENDED)
+                .findFirst();
+        int status = offered.isPresent() ? makeRoom(node, offered.get(), results) : ExitStatus.DONE;
         for (JsonElement element : recommendations) {
             JsonObject r = element.getAsJsonObject();
             boolean isOfJob = Tables.text(r, "wholeJob").equals("true");
@@ -89,7 +131,7 @@ public final class DecisionsVerb extends Verb {
         }
         if (json()) {
             print(results);
-        } else if (recommendations.isEmpty()) {
+        } else if (recommendations.isEmpty() && offered.isEmpty()) {
             out().println("no recommended moves");
             out().flush();
         }

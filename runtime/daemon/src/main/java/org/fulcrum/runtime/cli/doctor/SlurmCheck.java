@@ -13,6 +13,7 @@ import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.member.config.Diagnosis;
 import org.fulcrum.runtime.member.config.Diagnosis.Level;
 import org.fulcrum.runtime.member.config.NodeConfig;
+import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.PowerSaving;
@@ -126,6 +127,11 @@ record SlurmCheck(NodeConfig config, Consumer<Diagnosis> results) {
                     || !config.slurm().maxTotalTime().isZero()) {
                 problems.add(new SlurmSettings.Problem(
                         "slurm.follow=reboot and slurm.total.time must store jobs", "set checkpoint.directory"));
+            }
+            if (config.slurm().timeouts().stores()
+                    || config.slurm().defragmentation().mode() != SlurmRules.Mode.OFF) {
+                problems.add(new SlurmSettings.Problem(
+                        "slurm.timeout and slurm.defragment have no effect on this node", "set checkpoint.directory"));
             }
             if (!config.slurm().movablePartitions().isEmpty()) {
                 problems.add(new SlurmSettings.Problem(

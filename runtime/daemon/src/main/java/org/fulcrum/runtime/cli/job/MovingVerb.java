@@ -77,6 +77,10 @@ public abstract class MovingVerb extends Verb {
         if (json()) {
             print(answer);
         }
+        if (answer.has("queuedAs")) {
+            return printText(
+                    subjectOf(answer) + " is queued again as " + Job.SLURM_PREFIX + Tables.text(answer, "queuedAs"));
+        }
         return answer.has("result") ? printResult(answer) : printText(withoutResult);
     }
 

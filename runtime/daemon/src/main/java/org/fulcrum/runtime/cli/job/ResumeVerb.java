@@ -2,6 +2,7 @@ package org.fulcrum.runtime.cli.job;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.fulcrum.runtime.cli.select.JobFilter;
 import org.fulcrum.runtime.cli.select.NodeNames;
@@ -9,6 +10,7 @@ import org.fulcrum.runtime.cli.select.ProgramWords;
 import org.fulcrum.runtime.cli.text.CommandException;
 import org.fulcrum.runtime.cli.text.Tables;
 import org.fulcrum.runtime.cli.text.Targets;
+import org.fulcrum.runtime.cli.text.TimeLimitConverter;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import picocli.CommandLine.Command;
@@ -23,11 +25,12 @@ import picocli.CommandLine.Parameters;
             "",
             "Two copies of a job never run. Ctrl-C or `fulcrum cancel` cancels the order.",
             "",
-            "Exit status: 0 the job runs; 1 refused, and the job stays stored; 3 only some have resumed.",
+            "Exit status: 0 the job runs, or is queued after a timeout; 1 refused, and the job stays stored; 3 only some have resumed.",
             "",
             "Examples:",
             "  fulcrum resume j-k3v9x2mqa7fd",
             "  fulcrum resume j-k3v9x2mqa7fd n2",
+            "  fulcrum resume slurm/4711 --time 4:00:00",
             "  fulcrum resume --me"
         })
 public final class ResumeVerb extends MovingVerb {
@@ -40,6 +43,13 @@ public final class ResumeVerb extends MovingVerb {
 
     @Mixin
     private JobFilter filter = new JobFilter();
+
+    @Option(
+            names = "--time",
+            paramLabel = "TIME",
+            converter = TimeLimitConverter.class,
+            description = "The new time limit of a Slurm job that has timed out (default: its former limit).")
+    private Duration time = Duration.ZERO;
 
     @Option(names = "--force", description = "Resume even if files have changed that the job has open.")
     private boolean force;
@@ -64,7 +74,7 @@ public final class ResumeVerb extends MovingVerb {
 
     @Override
     protected int run(LocalClient node) throws IOException {
-        if (all && (!words.isEmpty() || filter.isSet() || force || allowCpuMismatch || dryRun)) {
+        if (all && (!words.isEmpty() || filter.isSet() || force || allowCpuMismatch || dryRun || !time.isZero())) {
             throw CommandException.usage("--all takes no jobs, filters or other options");
         }
         if (all) {
@@ -85,6 +95,7 @@ public final class ResumeVerb extends MovingVerb {
             JsonObject request = request("job-resume");
             request.addProperty("job", job);
             request.addProperty("to", to);
+            request.addProperty("minutes", time.toMinutes());
             request.addProperty("force", force);
             request.addProperty("allowCpuMismatch", allowCpuMismatch);
             return send(node, request, "resume ordered; `fulcrum jobs` shows its state");

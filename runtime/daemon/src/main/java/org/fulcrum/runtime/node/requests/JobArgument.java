@@ -130,7 +130,7 @@ record JobArgument(SiteJobAccess site, RequestFields fields, int callerPid, Unar
     private String idOfSlurmJob(String slurmId) throws OperatorException {
         List<JobRow> jobs = site.visibleJobs(site.survey()).stream()
                 .filter(job -> job.slurm() != null
-                        && job.slurm().id().equals(slurmId)
+                        && job.slurm().isNamed(slurmId)
                         && job.id().equals(Job.wholeId(job.id())))
                 .toList();
         return jobs.stream()

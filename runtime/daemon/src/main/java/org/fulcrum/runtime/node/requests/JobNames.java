@@ -28,8 +28,8 @@ record JobNames(List<JobRow> jobs, Caller caller) {
      */
     Optional<String> find(String word) throws OperatorException {
         List<JobRow> named = jobs.stream()
-                .filter(job ->
-                        idOf(job).equals(Job.SLURM_PREFIX + word) || job.name().equals(word) && !word.matches("[0-9]*"))
+                .filter(job -> job.slurm() != null && job.slurm().isNamed(word)
+                        || job.name().equals(word) && !word.matches("[0-9]*"))
                 .toList();
         int slash = word.lastIndexOf('/');
         if (named.isEmpty() && slash > 0 && slash == word.indexOf('/')) {

@@ -88,11 +88,43 @@ record JobOrderVerbs(
     JsonObject resume() throws OperatorException, IOException {
         FoundJob job = name.find();
         List<JobRow> unusedParts = job.partsToResume();
+        int minutes = fields.numberOrZero("minutes");
+        JobRow.Stored image = job.first().stored();
+        if (minutes != 0 || image != null && image.expires() != null) {
+            return resubmit(job.first(), minutes);
+        }
         return order(
                 job.first(),
                 keyOf(job.first()),
                 name.isWholeJob(),
                 new JobAction.Resume(Destination.parse(fields.text("to")), options()));
+    }
+
+    private JsonObject resubmit(JobRow job, int minutes) throws OperatorException {
+        if (!fields.text("to").equals("best")) {
+            throw new OperatorException(
+                    "bad-request", "Slurm chooses the node of job " + job.knownId() + "; resume it without a node");
+        }
+        String id = LocalReplies.awaitEnd(send(keyOf(job), true, new JobAction.Resubmit(minutes)));
+        JsonObject answer = LocalReplies.ok("queuedAs", new JsonPrimitive(id));
+        answer.addProperty("accepted", true);
+        return withNames(answer, job);
+    }
+
+    JsonObject update() throws OperatorException {
+        JobRow job = site.knownJob(Job.wholeId(name.id()));
+        FoundJob.requireLiving(job);
+        String effect = LocalReplies.awaitEnd(send(
+                job.key(),
+                false,
+                new JobAction.Update(
+                        fields.numberOrZero("totalMinutes"),
+                        fields.optionalText("timeout")
+                                .filter(word -> !word.isEmpty())
+                                .map("store"::equals))));
+        JsonObject update = withNames(new JsonObject(), job);
+        update.addProperty("text", "job " + job.knownId() + " " + effect);
+        return LocalReplies.ok("update", update);
     }
 
     /** Sends an order, and waits for its result. A caller inside the job gets no progress, because it cannot read. */

@@ -71,7 +71,9 @@ record JobQueries(
         for (JsonElement job : listed) {
             if (job.getAsJsonObject().get("slurm") instanceof JsonObject ofSlurm) {
                 String id = ofSlurm.get("id").getAsString();
-                ofSlurm.addProperty("handle", handles.apply(id));
+                if (!(ofSlurm.get("handle") instanceof JsonPrimitive)) { // Slurm may have forgotten a stored job
+                    ofSlurm.addProperty("handle", handles.apply(id));
+                }
                 ofSlurm.add("total", JobJson.GSON.toJsonTree(totals.get(id)));
             }
         }

@@ -48,6 +48,9 @@ record JobVerbs(
             case "job-hibernate" -> orders.hibernate();
             case "job-checkpoint" -> orders.checkpoint();
             case "job-resume" -> orders.resume();
+            case "job-update" -> orders.update();
+            case "job-rooms" -> new RoomVerbs(site, fields).list();
+            case "job-make-room" -> new RoomVerbs(site, fields).apply();
             case "job-kill" -> orders.kill();
             case "cancel" -> new MoveCancellation(orders, name, reply.operator()).cancel();
             case "job-store" -> new JobStoreVerb(member, site, fields).check();

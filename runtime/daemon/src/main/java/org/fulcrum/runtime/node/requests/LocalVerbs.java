@@ -90,6 +90,7 @@ public final class LocalVerbs implements VerbHandler {
             case "slurm-killed" -> SlurmVerbs.killed(member, caller);
             case "slurm-signal" -> SlurmVerbs.signal(member, caller);
             case "slurm-task-signal" -> SlurmVerbs.taskSignal(member, caller);
+            case "slurm-end" -> SlurmVerbs.end(member, caller);
             case "slurm-warned" -> SlurmVerbs.warned(member, caller);
             case "slurm-commands" -> SlurmVerbs.commands();
             case "slurm-total-time" -> SlurmVerbs.totalTime(member, caller);

@@ -85,6 +85,16 @@ final class SlurmVerbs {
         return answer;
     }
 
+    /** Gives a proxy that ends without a script the last line of its job's output, if there is one. */
+    static JsonObject end(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        JsonObject answer = LocalReplies.ok("checked", new JsonPrimitive(true));
+        jobsOf(member)
+                .slurm()
+                .answerEnd(caller.pid(), caller.uid())
+                .ifPresent(text -> answer.addProperty("warning", text));
+        return answer;
+    }
+
     /** Returns the path of the status file of a proxy's job, or the empty text. */
     static JsonObject statusFile(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
         return LocalReplies.ok(

@@ -8,6 +8,7 @@ import org.fulcrum.runtime.api.Verdict;
 import org.fulcrum.runtime.api.job.JobKey;
 import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.runtime.api.request.JobOrder;
+import org.fulcrum.runtime.api.request.PartStep;
 import org.fulcrum.runtime.cluster.request.Answers;
 import org.fulcrum.runtime.jobmanager.survey.JobRow;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
@@ -21,7 +22,9 @@ public record OrderLeader(JobAccess site, PartTransfers.Sender severalParts) {
         boolean all = order.isForAllParts();
         return order.cast(
                 switch (order.action()) {
-                    case JobAction.Migrate _, JobAction.Checkpoint _ -> site.ask(key.home(), order.forPart(key));
+                    case JobAction.Resubmit a -> site.ask(site.storingNode(), PartStep.ofStored(key.id(), a));
+                    case JobAction.Migrate _, JobAction.Checkpoint _, JobAction.Update _ ->
+                        site.ask(key.home(), order.forPart(key));
                     case JobAction.Explain a -> explain(new JobOrder<>(key, all, a));
                     case JobAction.Hibernate a -> hibernate(new JobOrder<>(key, all, a), FoundJob.of(key, all, site));
                     case JobAction.Resume a -> resume(new JobOrder<>(key, all, a), FoundJob.of(key, all, site));

@@ -93,6 +93,11 @@ public record JobRow(
             this(id, away, null, null);
         }
 
+        /** Returns whether the job has this id, or is this task of an array. */
+        public boolean isNamed(String name) {
+            return name.equals(id) || name.equals(handle);
+        }
+
         private String shownId() {
             return Objects.requireNonNullElse(handle, id);
         }
@@ -104,8 +109,15 @@ public record JobRow(
      * @param node the last home; empty if the label cannot be read
      * @param automatic whether the job resumes as soon as a node has room
      * @param resumingOn the node that is resuming the job, or empty
+     * @param expires null unless the job has timed out in Slurm
      */
-    public record Stored(String since, String node, long bytes, boolean automatic, String resumingOn) {}
+    public record Stored(
+            String since,
+            String node,
+            long bytes,
+            boolean automatic,
+            String resumingOn,
+            @Nullable String expires) {}
 
     /** Returns whether the job runs, or is stored while no node resumes it. No other node has a newer report then. */
     boolean isSettled() {

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.NodeRelease;
 import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.api.request.JsonText;
@@ -272,7 +271,7 @@ public record SiteJobs(Membership membership) implements SiteNodes {
     }
 
     @Override
-    public CompletableFuture<MoveResult> order(String node, JobRequest<MoveResult> order, Caller caller) {
+    public <R> CompletableFuture<R> order(String node, JobRequest<R> order, Caller caller) {
         return requests().send(node, order, caller);
     }
 

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.platform.NodeReading;
 import org.fulcrum.runtime.security.Caller;
@@ -42,8 +41,8 @@ public interface SiteNodes {
      */
     long lastEpoch(String jobId, boolean skipsSilentNodes);
 
-    /** Sends an order that moves a job. The result fails with an {@code OperatorException}. */
-    CompletableFuture<MoveResult> order(String node, JobRequest<MoveResult> order, Caller caller);
+    /** Sends a request. The result fails with an {@code OperatorException}. */
+    <R> CompletableFuture<R> order(String node, JobRequest<R> order, Caller caller);
 
     /** Sends a hint that may get lost. Does not wait. */
     void hint(String node, JobRequest<?> hint);

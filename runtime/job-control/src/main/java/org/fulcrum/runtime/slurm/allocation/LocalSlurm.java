@@ -43,6 +43,9 @@ public interface LocalSlurm {
     /** Returns whether one of some processes is an {@code srun} that uses the site's Slurm. */
     boolean hasSrunOfSite(Set<Integer> pids);
 
+    /** Returns the name of one of some processes that handles SIGTERM itself. */
+    Optional<String> handlerAmong(Set<Integer> pids);
+
     /** Returns whether this node has RDMA adapters, which a job network would hide. */
     boolean hasRdma();
 

@@ -19,6 +19,7 @@ import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.StatusLinks;
 import org.fulcrum.runtime.slurm.StepHistory;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
+import org.fulcrum.runtime.slurm.timeout.OwnHandlers;
 
 /** Slurm on a real node. */
 public record MachineSlurm(String self, SlurmWatch watch, StatusLinks statusLinks) implements LocalSlurm {
@@ -88,6 +89,11 @@ public record MachineSlurm(String self, SlurmWatch watch, StatusLinks statusLink
     @Override
     public boolean hasSrunOfSite(Set<Integer> pids) {
         return pids.stream().anyMatch(InnerSlurm::isSrunOfSite);
+    }
+
+    @Override
+    public Optional<String> handlerAmong(Set<Integer> pids) {
+        return OwnHandlers.firstAmong(pids);
     }
 
     @Override

@@ -39,6 +39,11 @@ record ProxyAllocation(BatchProxy proxy) implements SlurmAllocation {
     }
 
     @Override
+    public String errorFile() {
+        return SlurmOutput.errorFile(proxy);
+    }
+
+    @Override
     public boolean survivesStoring() {
         return proxy.survivesStoring();
     }

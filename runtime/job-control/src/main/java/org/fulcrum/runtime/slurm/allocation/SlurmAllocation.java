@@ -37,6 +37,9 @@ public interface SlurmAllocation {
     /** Returns whether the job's standard error is another file than its standard output. */
     boolean hasSeparateErrors();
 
+    /** Returns the path of the job's standard error; empty if it has none. */
+    String errorFile();
+
     /** Returns whether the proxy waits for the requeue if its script is stored. */
     boolean survivesStoring();
 

@@ -39,6 +39,11 @@ public final class SlurmOutput {
         return FileCalls.link(RUNTIME, "/proc/" + proxy.pid() + "/fd/" + stream);
     }
 
+    static String errorFile(BatchProxy proxy) {
+        String path = pathOf(proxy, 2);
+        return path.startsWith("/") && !path.endsWith(" (deleted)") ? path : "";
+    }
+
     static boolean hasSeparateErrors(BatchProxy proxy) {
         return !pathOf(proxy, 2).equals(pathOf(proxy, 1)) && !pathOf(proxy, 2).startsWith("/dev/");
     }

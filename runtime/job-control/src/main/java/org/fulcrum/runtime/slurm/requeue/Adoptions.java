@@ -54,7 +54,15 @@ public record Adoptions(SlurmContext context) {
             if (part.isEmpty()) {
                 return Optional.of("the part " + job.idOfPart(position) + " is not stored");
             }
-            context.moves().storage().relabel(part.get(), jobIn(part.get()).withSlurmId(slurmId));
+            context.moves()
+                    .storage()
+                    .relabel(
+                            part.get(),
+                            part.get()
+                                    .label()
+                                    .orElseThrow()
+                                    .with(jobIn(part.get()).withSlurmId(slurmId))
+                                    .withTimeout(List.of()));
             context.moves().storage().setCancelled(part.get(), false);
         }
         context.slurm().change(slurmId, now -> settings(job, now));

@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 record AllocationSteps(RequeueState state) {
     private static final Logger LOG = LoggerFactory.getLogger(AllocationSteps.class);
     private static final int RELEASE_WITH_PREEMPTION_MARK = 2405;
+    private static final long TIMEOUT_TOLERANCE_SECONDS = 10;
 
     void requeue(SlurmJob slurmJob) throws IOException {
         if (slurmJob.restarts() > state.record().restarts()) { // a next daemon must know this requeue as its own
@@ -173,6 +174,20 @@ record AllocationSteps(RequeueState state) {
         state.turn().pass();
         state.context().reached(SlurmFaultPoint.SLURM_QUEUED);
         state.store(state.record().with(RequeueRecord.Stage.DONE));
+    }
+
+    /** Takes back the time that the job has got for its hibernation. Whole minutes restore its former limit exactly. */
+    void timeOut(SlurmJob slurmJob) throws IOException {
+        SlurmJob.Times times = slurmJob.times();
+        long leftSeconds = times.endSeconds() - state.context().clock().epochMillis() / 1000;
+        long minutes = times.limitMinutes() - Math.ceilDiv(leftSeconds, 60);
+        if (leftSeconds > TIMEOUT_TOLERANCE_SECONDS) {
+            state.context()
+                    .slurm()
+                    .update(
+                            slurmJob,
+                            minutes >= Math.max(1, times.minMinutes()) ? "TimeLimit=" + minutes : "EndTime=now+2");
+        }
     }
 
     void openLocalNode() throws IOException {

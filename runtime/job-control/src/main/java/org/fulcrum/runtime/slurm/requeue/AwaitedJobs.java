@@ -83,10 +83,14 @@ final class AwaitedJobs {
                 && discardLoneFirstPart(slurmId, uid, ticket)) {
             return Optional.empty();
         }
-        if (ticket.filter(Ticket::isOpen).isPresent()) {
+        // Somebody has requeued a job that has timed out. It continues if its image still exists.
+        boolean hasTimedOut =
+                ticket.filter(found -> found.state() == Ticket.State.TIMEOUT).isPresent();
+        if (ticket.filter(Ticket::isOpen).isPresent() && !hasTimedOut) {
             return ticket.map(open -> new Awaited(open.job(), open.isOfRestart()));
         }
-        Optional<String> protectedId = ticket.filter(Ticket::isProtected).map(Ticket::job);
+        Optional<String> protectedId =
+                ticket.filter(found -> found.isProtected() || hasTimedOut).map(Ticket::job);
         if (protectedId.isPresent() && !context.canStore()) {
             throw new OperatorException(
                     Obstacle.STORAGE.code(),
@@ -100,7 +104,7 @@ final class AwaitedJobs {
                 : entriesOf(slurmId, uid);
         Optional<StoreEntry> stored = entries.stream().filter(StoreEntry::isJob).findFirst();
         if (stored.isPresent()) {
-            return Optional.of(new Awaited(stored.get().jobId(), protectedId.isPresent()));
+            return Optional.of(new Awaited(stored.get().jobId(), protectedId.isPresent() && !hasTimedOut));
         }
 
         Optional<String> home = entries.stream()
@@ -113,7 +117,7 @@ final class AwaitedJobs {
             throw new OperatorException("not-now", "the last copy of the job may still run");
         }
         if (ticket.isPresent()) {
-            context.tickets().remove(slurmId, ticket.get().job(), false);
+            context.tickets().remove(slurmId, ticket.get().job(), hasTimedOut);
         }
         return Optional.empty();
     }

@@ -107,11 +107,25 @@ record ProcessSteps(RequeueState state, AllocationSteps allocation, RequeueEnd e
     /** Continues with a job that is stored. */
     void proceed() throws IOException {
         state.context().local().killDetached(state.job());
+        if (state.record().timesOut()) {
+            keepImage();
+        }
         // The ticket has the time that was left before the job was stored.
         state.store(state.record()
                 .paused(true, state.context().clock().epochMillis() - frozenMillis())
                 .with(RequeueRecord.Stage.REQUEUING));
         state.context().reached(SlurmFaultPoint.SLURM_STORED);
+    }
+
+    private void keepImage() throws IOException {
+        try {
+            new TimedOutJobs(state.context())
+                    .keep(state.job(), state.ticket())
+                    .ifPresent(excess -> state.setResult(new MoveResult.Refused(List.of(Obstacle.STORAGE.blocker(
+                            "the job has timed out, and its image is removed, because " + excess)))));
+        } catch (OperatorException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private long frozenMillis() {

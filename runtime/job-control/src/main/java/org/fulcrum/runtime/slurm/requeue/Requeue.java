@@ -65,6 +65,10 @@ final class Requeue implements JobSteps {
         return state.job();
     }
 
+    boolean timesOut() {
+        return state.record().timesOut();
+    }
+
     MoveCause cause() {
         return state.options().cause();
     }
@@ -209,6 +213,7 @@ final class Requeue implements JobSteps {
                 allocation.dropTarget("Slurm has not started the job on "
                         + state.record().target() + " within 30 s: " + state.waitsFor());
             case QUEUE -> allocation.queue(living.orElseThrow());
+            case TIME_OUT -> allocation.timeOut(living.orElseThrow());
             case ENTER -> processes.enterLocalAllocation();
             case MOVE -> processes.moveProcesses(living.orElseThrow());
             case END_JOB -> processes.endProcesses();

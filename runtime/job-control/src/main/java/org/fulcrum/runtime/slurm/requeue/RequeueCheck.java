@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.readiness.ObstacleKind;
@@ -109,7 +110,8 @@ record RequeueCheck(
     /**
      * Does all checks, and throws the first obstacle. {@code maxAge} applies to the answers about the whole cluster.
      */
-    static RequeueCheck of(RequeueFacts context, Job job, Duration maxAge) throws OperatorException, IOException {
+    static RequeueCheck of(RequeueFacts context, Job job, Duration maxAge, MoveCause cause)
+            throws OperatorException, IOException {
         SlurmJob slurmJob = context.slurm()
                 .job(job.slurmId())
                 .filter(found -> found.owner().uid() == job.uid())
@@ -118,8 +120,11 @@ record RequeueCheck(
             throw new OperatorException(
                     "not-now", "the last handover of job " + job.id() + " has not ended; try again");
         }
-        Optional<Reason> obstacle =
-                obstacle(slurmJob, job.parts().size(), context.clock().epochMillis());
+        // With OverTimeLimit, a job that times out is past its end.
+        Optional<Reason> obstacle = obstacle(
+                slurmJob,
+                job.parts().size(),
+                cause == MoveCause.TIMEOUT ? 0 : context.clock().epochMillis());
         if (obstacle.isPresent()) {
             throw refusal(job, obstacle.get(), AS_GUESTS);
         }

@@ -81,7 +81,7 @@ public record RequeueForecast(
             return new Result(unknown, unknown, protect.and(unknown), false);
         }
         try {
-            RequeueCheck check = RequeueCheck.of(facts, job, Duration.ZERO);
+            RequeueCheck check = RequeueCheck.of(facts, job, Duration.ZERO, MoveCause.ORDER);
             Prospect hibernate = Prospect.of(check.require(forecast(facts, check, Optional.of(Job.STORAGE)))
                     .warnings());
             return new Result(

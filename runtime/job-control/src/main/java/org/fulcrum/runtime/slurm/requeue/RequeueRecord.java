@@ -138,7 +138,14 @@ public record RequeueRecord(
                         0,
                         0,
                         0));
-        return first.withRestarts(restarts)
-                .withTime(Ticket.secondsUntil(endMillis(nowMillis), nowMillis), first.moreSeconds());
+        long leftSeconds = timesOut() ? 0 : Ticket.secondsUntil(endMillis(nowMillis), nowMillis);
+        return first.withRestarts(restarts).withTime(leftSeconds, first.moreSeconds());
+    }
+
+    /** Returns whether the job gets no next allocation, because it has used up its time. */
+    boolean timesOut() {
+        return Ticket.in(ticketText)
+                .filter(ticket -> ticket.state() == Ticket.State.TIMEOUT)
+                .isPresent();
     }
 }

@@ -43,6 +43,8 @@ final class RequeueRules {
         DROP_TARGET,
         /** Puts a stored job into the queue. */
         QUEUE,
+        /** Lets Slurm end the allocation of a stored job at its time limit. */
+        TIME_OUT,
         /** Puts the processes into the new allocation on this node. */
         ENTER,
         /** Moves the processes into the new allocation on the target. */
@@ -112,7 +114,7 @@ final class RequeueRules {
             case REQUEUING ->
                 switch (facts.fate) {
                     case HAS_LEFT -> Step.FINISH;
-                    case IS_STORED -> forStoredJob(record, facts);
+                    case IS_STORED -> record.timesOut() ? forTimeout(record, facts) : forStoredJob(record, facts);
                     case RUNS_HERE, HAS_ENDED -> forLocalJob(record, facts);
                 };
             case DONE -> Step.CLEAN_UP;
@@ -168,6 +170,14 @@ final class RequeueRules {
             return Step.END_JOB;
         }
         return facts.sinceRelease.isEmpty() || exceeds(facts.sinceRelease, START_TIMEOUT) ? Step.REVIVE : Step.WAIT;
+    }
+
+    /** The proxy waits as long as the handover lasts. If it ended first, the job would count as failed. */
+    private static Step forTimeout(RequeueRecord record, Facts facts) {
+        if (facts.answer instanceof Answer.Living(SlurmJob job) && job.restarts() <= record.restarts()) {
+            return job.isAllocated() ? Step.TIME_OUT : Step.WAIT;
+        }
+        return facts.answer instanceof Answer.Silence ? Step.WAIT : Step.FINISH;
     }
 
     /** The node on which Slurm starts the job resumes it. {@link StoredSlurmJobs} ends a job that is cancelled. */

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.slurm.requeue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -10,12 +11,14 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
+import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.slurm.SlurmException;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;
+import org.fulcrum.runtime.slurm.timeout.TimeoutSchedule;
 
 /** The first steps of a {@link Requeue}, while the job still has its allocation. */
 record RequeueStart(RequeueState state, AllocationSteps allocation) {
@@ -24,6 +27,8 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
      * {@link TimeRenewals} adds more.
      */
     static final long STORING_SECONDS = 600;
+
+    private static final String EXTENSION = "EndTime=now+" + STORING_SECONDS;
 
     /**
      * Reserves room, and takes the processes out of Slurm's reach. Then stores or requeues the job.
@@ -45,7 +50,14 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
             }
             state.context().reached(SlurmFaultPoint.SLURM_RESERVED);
             exemptFromMaxTime(slurmJob);
-            writeTicket(slurmJob);
+            if (state.record().timesOut()) {
+                if (!awaitLimit(slurmJob)) {
+                    state.setResult(new MoveResult.Ended());
+                    return;
+                }
+            } else {
+                writeTicket(slurmJob);
+            }
             proxy.detach(state.job());
             state.context().reached(SlurmFaultPoint.SLURM_DETACHED);
             if (proxy.hasRunningStep(state.job())) {
@@ -154,16 +166,33 @@ record RequeueStart(RequeueState state, AllocationSteps allocation) {
                 slurmJob.times().endSeconds() * 1000, state.context().clock().epochMillis());
         boolean needsTime =
                 ticket.state() != Ticket.State.MOVING && left != 0 && left < STORING_SECONDS && !slurmJob.isPreempted();
+        writeTicket(needsTime ? List.of("Requeue=1", EXTENSION) : List.of("Requeue=1"));
+    }
+
+    /** Lets the job compute until its time is over. Returns false if it has ended meanwhile. */
+    private boolean awaitLimit(SlurmJob slurmJob) throws IOException {
+        SlurmContext context = state.context();
+        TimeoutSchedule schedule = new TimedOutJobs(context)
+                .scheduleOf(state.job(), slurmJob)
+                .filter(found ->
+                        found.storeSeconds() - context.clock().epochMillis() / 1000 <= 2 * TimeoutSchedule.LEAD_SECONDS)
+                .orElseThrow(() -> new IOException("the job has just got more time"));
+        writeTicket(schedule.needsExtension() ? List.of(EXTENSION) : List.of());
+        context.clock()
+                .sleep(Duration.ofMillis(Math.max(
+                        0, schedule.storeSeconds() * 1000 - context.clock().epochMillis())));
+        return state.fate() == JobProcesses.Fate.RUNS_HERE;
+    }
+
+    private void writeTicket(List<String> settings) throws IOException {
         boolean isWritten = state.context()
                 .slurm()
                 .change(
                         state.job().slurmId(),
                         now -> now.isRunning()
-                                ? Stream.of(
-                                                TicketSettings.comment(now, ticket),
-                                                "Requeue=1",
-                                                "EndTime=now+" + STORING_SECONDS)
-                                        .limit(needsTime ? 3 : 2)
+                                ? Stream.concat(
+                                                Stream.of(TicketSettings.comment(now, state.ticket())),
+                                                settings.stream())
                                         .toList()
                                 : List.of());
         if (!isWritten) {

@@ -105,11 +105,11 @@ public final class Requeues implements JobTransport {
         return cause == MoveCause.ORDER ? Duration.ZERO : ClusterFacts.SHARED_AGE;
     }
 
-    private RequeueCheck check(Job job, Duration maxAge) throws OperatorException, IOException {
+    private RequeueCheck check(Job job, Duration maxAge, MoveCause cause) throws OperatorException, IOException {
         if (of(job.id()).isPresent()) {
             throw moving(job);
         }
-        RequeueCheck check = RequeueCheck.of(context, job, maxAge);
+        RequeueCheck check = RequeueCheck.of(context, job, maxAge, cause);
         context.local().catchUpWith(check.node());
         return check;
     }
@@ -118,6 +118,13 @@ public final class Requeues implements JobTransport {
     private RequeueCheck check(Job job, Optional<String> node, JobMoves.Options options)
             throws OperatorException, IOException {
         RequeueCheck check = checkRoute(job, node, options.cause());
+        if (options.cause() == MoveCause.TIMEOUT) {
+            new TimedOutJobs(context).admit(check);
+            return check;
+        }
+        if (options.cause() == MoveCause.ROOM && check.needsStorage()) {
+            throw RequeueCheck.refusal(job, "cannot migrate live");
+        }
         if (node.equals(Optional.of(Job.STORAGE))) {
             return requireNextStart(check, node, options);
         }
@@ -125,7 +132,8 @@ public final class Requeues implements JobTransport {
         check = check.require(next);
         if (node.isPresent()
                 && !hasPlaceholderOn(job, node.get())
-                && !check.nodesWithRoom(context, next, options.cause() == MoveCause.DRAIN)
+                && !check.nodesWithRoom(
+                                context, next, options.cause() == MoveCause.DRAIN || options.cause() == MoveCause.ROOM)
                         .contains(SlurmController.slurmName(node.get()))) {
             throw check.noRoom(node.get());
         }
@@ -135,7 +143,7 @@ public final class Requeues implements JobTransport {
     /** Checks that the job can leave for a destination, whatever Slurm does afterwards. */
     private RequeueCheck checkRoute(Job job, Optional<String> node, MoveCause cause)
             throws OperatorException, IOException {
-        RequeueCheck check = check(job, maxAge(cause));
+        RequeueCheck check = check(job, maxAge(cause), cause);
         boolean isToStorage = node.equals(Optional.of(Job.STORAGE));
         if ((isToStorage || check.needsStorage())
                 && job.keeperPid() == 0
@@ -218,7 +226,7 @@ public final class Requeues implements JobTransport {
         boolean isDirect = check.routeTo(node) == HandoverTimes.Route.DIRECT;
         Verdict verdict = context.moves().explain(check.job(), isDirect ? node : Optional.of(Job.STORAGE), options);
         List<Reason> reasons = new ArrayList<>(verdict.reasons());
-        reasons.addAll(check.warnings());
+        reasons.addAll(options.isOfBalance() ? options.blockersAmong(check.warnings()) : check.warnings());
         check.powerSavingBlocker(verdict.estimatedTotalMillis())
                 .filter(_ -> isDirect)
                 .ifPresent(reasons::add);
@@ -308,7 +316,7 @@ public final class Requeues implements JobTransport {
                 .withResets(request.resetsConnections());
         RequeueCheck check;
         try {
-            check = check(first, Duration.ZERO);
+            check = check(first, Duration.ZERO, request.cause());
             if (!(request.to()
                     instanceof Destination.Storage)) { // a preemption may have begun since the other node's check
                 check.requireMovable(context.canStore());
@@ -395,9 +403,11 @@ public final class Requeues implements JobTransport {
 
     /** Only a drain goes first. A person who stores a job also decides when the job resumes. */
     private Ticket ticket(RequeueCheck check, boolean isToStorage, MoveCause cause, long nowMillis) {
-        Ticket.State state = isToStorage && cause == MoveCause.ORDER
-                ? Ticket.State.HELD
-                : isToStorage || check.needsStorage() ? Ticket.State.STORED : Ticket.State.MOVING;
+        Ticket.State state = cause == MoveCause.TIMEOUT
+                ? Ticket.State.TIMEOUT
+                : isToStorage && cause == MoveCause.ORDER
+                        ? Ticket.State.HELD
+                        : isToStorage || check.needsStorage() ? Ticket.State.STORED : Ticket.State.MOVING;
         Ticket ticket = Ticket.issue(
                 check.slurmJob(),
                 check.job().id(),
@@ -419,7 +429,9 @@ public final class Requeues implements JobTransport {
         return cause == MoveCause.OVERDUE
                 ? ticket.withTime(
                                 ticket.leftSeconds(),
-                                context.totalTimeOf(check.proxy()).moreSeconds(ticket))
+                                context.totalTimeOf(
+                                                check.proxy(), check.slurmJob().adminComment())
+                                        .moreSeconds(ticket))
                         .with(Ticket.Flag.ROUND)
                 : ticket;
     }

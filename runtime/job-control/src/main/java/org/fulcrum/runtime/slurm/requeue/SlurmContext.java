@@ -17,6 +17,7 @@ import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.LocalSlurm;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.requeue.ticket.TotalTime;
+import org.fulcrum.runtime.slurm.timeout.TimeWish;
 import org.fulcrum.runtime.work.NodeClock;
 
 /** The parts of the node that all steps of Slurm jobs use. Thread-safe. */
@@ -89,9 +90,9 @@ record SlurmContext(JobPorts ports, SlurmPorts slurmPorts, StoredImages images, 
         return ports.store().isPresent();
     }
 
-    TotalTime totalTimeOf(SlurmAllocation allocation) {
+    TotalTime totalTimeOf(SlurmAllocation allocation, String comment) {
         return TotalTime.of(
-                allocation.variable(TotalTime.VARIABLE),
+                TimeWish.TOTAL_TIME.valueIn(allocation::variable, comment),
                 slurmPorts.rules().get().maxTotalTime(),
                 canStore());
     }

@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
@@ -36,6 +38,7 @@ import org.fulcrum.runtime.slurm.allocation.NetworkChoice;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.fulcrum.runtime.slurm.requeue.ticket.TotalTime;
+import org.fulcrum.runtime.slurm.timeout.TimeWish;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +84,7 @@ public final class SlurmJobs {
                 .running()
                 .forEach(job ->
                         context.controller().observe(job, running -> running.with(RunningJob.Mark.INHERITED, true)));
+        context.jobs().running().forEach(times::inherit);
         context.controller().addRule(SlurmRule.END, ends::decide);
         if (context.local().isInstalled()) {
             rooms.takeOver(); // the previous daemon may have died just after the end of a drain
@@ -286,7 +290,7 @@ public final class SlurmJobs {
             SlurmSettings settings = context.cluster().settings().get(ClusterFacts.SHARED_AGE);
             return context.slurm()
                     .job(proxy.slurmId())
-                    .filter(_ -> !context.totalTimeOf(proxy).time().isZero())
+                    .filter(_ -> !context.totalTimeOf(proxy, "").time().isZero())
                     .flatMap(job -> RequeueCheck.obstacleAtStart(context, job, proxy, parts, settings))
                     .map(cause -> "despite " + TotalTime.VARIABLE + ", the job may end at its time limit, because it "
                             + cause);
@@ -321,9 +325,58 @@ public final class SlurmJobs {
                 Stream.of(
                                 network.warning(proxy::variable).stream(),
                                 SlurmProtection.warnings(proxy).stream(),
-                                context.totalTimeOf(proxy).warning().stream())
+                                context.totalTimeOf(proxy, "").warning().stream(),
+                                timeoutWarning(proxy).stream())
                         .flatMap(lines -> lines)
                         .reduce((first, second) -> first + "; " + second));
+    }
+
+    private Optional<String> timeoutWarning(SlurmAllocation proxy) {
+        String variable = TimeWish.TIMEOUT.variable();
+        return switch (proxy.variable(variable)) {
+            case "", TimeWish.KILL -> Optional.empty();
+            case TimeWish.STORE ->
+                Optional.of(variable + " has no effect, because this node has no checkpoint.directory")
+                        .filter(_ -> !context.canStore());
+            default -> Optional.of(variable + " is ignored, because it must be store or kill");
+        };
+    }
+
+    /** Returns the last line for the output of a job that was stored at its time limit. */
+    public Optional<String> answerEnd(int pid, int uid) throws OperatorException {
+        String slurmId = proxyOf(pid).slurmId();
+        Optional<Job> job = context.controller().snapshot().stream()
+                .flatMap(status -> Requeue.in(status).stream())
+                .filter(requeue -> requeue.timesOut()
+                        && requeue.job().slurmId().equals(slurmId)
+                        && requeue.job().uid() == uid)
+                .map(Requeue::job)
+                .findFirst();
+        return job.isEmpty()
+                ? Optional.empty()
+                : context.images()
+                        .imageOf(job.get().id())
+                        .flatMap(TimedOutJobs::markIn)
+                        .map(mark -> "the job has timed out, and its state is stored; " + TimedOutJobs.advice(mark));
+    }
+
+    /** Changes what happens to a running job at its time limit. Returns the result for people. */
+    public String update(Job job, JobAction.Update update) throws OperatorException {
+        if (!job.isOfSlurm()) {
+            throw new OperatorException(
+                    Obstacle.SLURM.code(), "job " + job.label() + " is no Slurm job, so it has no time limit");
+        }
+        try {
+            times.update(job, update);
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+        return Stream.concat(
+                        Stream.of("may run for " + update.totalMinutes() + " min in all")
+                                .filter(_ -> update.totalMinutes() > 0),
+                        update.storesAtTimeout().stream()
+                                .map(stores -> (stores ? "is" : "is not") + " stored if it times out"))
+                .collect(Collectors.joining(", and "));
     }
 
     /** Resumes a stored job if the process with this pid is in the job's new allocation. Does not wait. */

@@ -52,6 +52,9 @@ public final class StoredSlurmJobs {
     private static final long RESUME_NANOS = RequeueRules.RESUME_TIMEOUT.toNanos();
     private static final Duration POLL = Duration.ofMillis(500);
 
+    /** An image that has expired stays while a Slurm job waits for it. That job is checked at this interval. */
+    private static final Duration SUCCESSOR_POLL = Duration.ofMinutes(10);
+
     /** The steps that the first node of the site takes for a stored job. */
     enum Care {
         NONE,
@@ -68,11 +71,13 @@ public final class StoredSlurmJobs {
     }
 
     private final SlurmContext context;
+    private final TimedOutJobs timedOut;
     /** The Slurm jobs that have a ticket or several nodes, and the tasks of arrays, by their ids. */
     private final LatestAnswer<Map<String, SlurmJob>> withTickets;
 
     StoredSlurmJobs(SlurmContext context) {
         this.context = context;
+        timedOut = new TimedOutJobs(context);
         withTickets = new LatestAnswer<>(
                 context.ports().workers(),
                 "slurm queue",
@@ -153,8 +158,10 @@ public final class StoredSlurmJobs {
     public Function<StoredJob, String> descriptions() {
         Optional<Map<String, SlurmJob>> all = known();
         boolean isCurrent = withTickets.isCurrent();
-        return label -> all.flatMap(found -> find(found, label.job()))
+        return label -> label.timeout().stream()
+                .findFirst()
                 .map(StoredSlurmJobs::describe)
+                .or(() -> all.flatMap(found -> find(found, label.job())).map(StoredSlurmJobs::describe))
                 .orElseGet(() -> {
                     if (!isCurrent || all.isEmpty()) {
                         return "it waits for Slurm, whose controller does not answer";
@@ -163,6 +170,13 @@ public final class StoredSlurmJobs {
                             ? "it returns to Slurm's queue"
                             : "Slurm no longer has this job; " + Adoptions.advice(label.job());
                 });
+    }
+
+    private static String describe(StoredJob.Timeout mark) {
+        return "it has timed out; "
+                + (mark.successor().isEmpty()
+                        ? TimedOutJobs.advice(mark)
+                        : "Slurm job " + mark.successor() + " was submitted to continue it");
     }
 
     private static String describe(SlurmJob job) {
@@ -234,7 +248,9 @@ public final class StoredSlurmJobs {
         List<Job> stored = new ArrayList<>();
         for (StoreEntry entry : entries) {
             Optional<Job> job = entry.label().map(StoredJob::job).filter(Job::isOfSlurm);
-            if (!entry.isCancelled()) {
+            if (timedOut.hasExpired(entry)) {
+                outdated.add(entry.jobId());
+            } else if (!entry.isCancelled()) {
                 job.ifPresent(stored::add);
             } else if (hasExpired(entry)) {
                 job.map(Job::id).ifPresent(outdated::add);
@@ -256,6 +272,9 @@ public final class StoredSlurmJobs {
     StepResult tend(JobStatus status) {
         try {
             StoreEntry image = status.image().orElseThrow();
+            if (timedOut.hasExpired(image)) {
+                return timedOut.expire(status.id()) ? StepResult.DONE : new StepResult.Done(SUCCESSOR_POLL);
+            }
             if (!image.isCancelled()) {
                 tend(image);
             } else if (context.images()
@@ -306,9 +325,15 @@ public final class StoredSlurmJobs {
     }
 
     /** Cancels a job in Slurm that has ended in storage. */
-    public void cancel(Job job) {
+    public void cancel(StoreEntry entry) {
+        Job job = entry.label().orElseThrow().job();
         try {
-            Optional<SlurmJob> found = ask(job);
+            Optional<SlurmJob> successor = timedOut.successorOf(entry);
+            if (successor.isPresent()) {
+                context.slurm().cancel(successor.get().id());
+            }
+            // A job that is timing out must not count as cancelled.
+            Optional<SlurmJob> found = TimedOutJobs.markIn(entry).isPresent() ? Optional.empty() : ask(job);
             if (found.isPresent()) {
                 context.slurm().cancel(job.slurmId());
                 removeRoom(found.get());
@@ -326,10 +351,15 @@ public final class StoredSlurmJobs {
      * Lets a job that is held wait in the queue, with its usual priority. Returns when it has resumed, or has not
      * started within 30 s.
      */
-    public MoveResult resume(Job job, long bytes, boolean acceptsChangedFiles) throws OperatorException {
+    public MoveResult resume(StoreEntry entry, boolean acceptsChangedFiles) throws OperatorException {
         long startNanos = context.clock().nanos();
+        StoredJob label = entry.label().orElseThrow();
+        long bytes = label.memoryBytes();
+        Job job = label.timeout().isEmpty() ? label.job() : label.job().withSlurmId(resubmit(entry, 0));
         try {
-            enqueue(job, acceptsChangedFiles);
+            if (label.timeout().isEmpty()) {
+                enqueue(job, acceptsChangedFiles);
+            }
             while (true) {
                 context.clock().sleep(POLL);
                 SlurmJob present = present(job);
@@ -349,6 +379,15 @@ public final class StoredSlurmJobs {
                                     : "has not resumed yet, and does so when Slurm starts it: " + present.waitsFor());
                 }
             }
+        } catch (IOException e) {
+            throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
+        }
+    }
+
+    /** Queues a job that has timed out as a new Slurm job, and returns its id. 0 minutes mean the former limit. */
+    public String resubmit(StoreEntry entry, long minutes) throws OperatorException {
+        try {
+            return timedOut.resubmit(entry, minutes);
         } catch (IOException e) {
             throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
         }

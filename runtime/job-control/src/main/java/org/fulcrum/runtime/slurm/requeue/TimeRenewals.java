@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.log.LogEvent;
@@ -87,12 +88,30 @@ final class TimeRenewals {
     }
 
     private void renew(SlurmContext context, String jobId, String slurmId) throws IOException {
-        boolean isExtended = context.slurm()
-                .change(slurmId, job -> settings(jobId, job, context.clock().epochMillis()));
+        AtomicBoolean hasTimedOut = new AtomicBoolean();
+        boolean isExtended = context.slurm().change(slurmId, job -> {
+            hasTimedOut.set(!job.isAllocated() && timesOut(job));
+            return settings(jobId, job, context.clock().epochMillis());
+        });
+        if (hasTimedOut.get()) {
+            context.controller()
+                    .status(jobId)
+                    .running()
+                    .ifPresent(running -> context.slurmPorts().cancellation().accept(running.job()));
+        }
         Optional<SlurmJob> job = isExtended ? context.slurm().job(slurmId) : Optional.empty();
         if (job.filter(SlurmJob::isRunning).isPresent()) {
             context.tickets().leaveReservation(job.get(), Job.wholeId(jobId));
         }
+    }
+
+    /**
+     * Such a job gets only its first extension. If Slurm ends the job during its hibernation, the hibernation ends too.
+     */
+    private static boolean timesOut(SlurmJob job) {
+        return Ticket.of(job)
+                .filter(ticket -> ticket.state() == Ticket.State.TIMEOUT && ticket.restarts() == job.restarts())
+                .isPresent();
     }
 
     /**
@@ -101,7 +120,7 @@ final class TimeRenewals {
      */
     List<String> settings(String jobId, SlurmJob job, long nowMillis) {
         long left = Ticket.secondsUntil(job.times().endSeconds() * 1000, nowMillis);
-        if (left == 0 || !job.isRunning() || job.isPreempted()) {
+        if (left == 0 || !job.isRunning() || job.isPreempted() || timesOut(job)) {
             return List.of();
         }
         if (Ticket.of(job)

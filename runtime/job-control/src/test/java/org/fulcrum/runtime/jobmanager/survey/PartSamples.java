@@ -39,7 +39,7 @@ public final class PartSamples {
                 List.of(),
                 null,
                 null,
-                state.equals(JobRow.STORED) ? new JobRow.Stored(time, "n1", 1, false, "") : null,
+                state.equals(JobRow.STORED) ? new JobRow.Stored(time, "n1", 1, false, "", null) : null,
                 JobRow.partsOf(job),
                 null);
     }

@@ -94,6 +94,11 @@ record VirtualCgroups(VirtualMachine machine, Set<String> openFor) implements Lo
     }
 
     @Override
+    public Optional<String> handlerAmong(Set<Integer> pids) {
+        return Optional.of("bash").filter(_ -> machine.cluster.jobsHandleSigterm);
+    }
+
+    @Override
     public boolean hasRdma() {
         return false;
     }

@@ -26,6 +26,7 @@ import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.lifecycle.parts.PartTransfer;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.member.config.NodeConfig;
+import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Role;
 
@@ -42,6 +43,8 @@ final class VirtualCluster implements AutoCloseable {
     final List<CompletableFuture<?>> orders = new ArrayList<>();
     BiConsumer<VirtualMachine, Enum<?>> atFaultPoint = (_, _) -> {};
     NodeConfig.FenceRules fenceRules = NodeConfig.FenceRules.DEFAULT;
+    SlurmRules slurmRules = SlurmRules.DEFAULT;
+    boolean jobsHandleSigterm;
     long minTransferMillis = 50;
 
     /** Min time for which a job handles SIGTERM. */

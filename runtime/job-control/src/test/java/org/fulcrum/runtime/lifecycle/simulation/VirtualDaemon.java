@@ -13,7 +13,6 @@ import org.fulcrum.runtime.jobmanager.fence.Fencing;
 import org.fulcrum.runtime.lifecycle.JobController;
 import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.ports.JobPorts;
-import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.reboot.RebootUnderTest;
 import org.fulcrum.runtime.slurm.SlurmController;
 import org.fulcrum.runtime.slurm.requeue.SlurmPorts;
@@ -60,6 +59,7 @@ final class VirtualDaemon {
                 Optional.of(this::list),
                 () -> machine.drain);
         VirtualFence fence = new VirtualFence(this);
+        reboots = new RebootUnderTest(new VirtualRebootSite(this), machine.rebootPlans, machine);
         lifecycle = new LifecycleUnderTest(
                 ports,
                 new SlurmPorts(
@@ -67,12 +67,13 @@ final class VirtualDaemon {
                         cgroups,
                         machine.requeues,
                         this::reached,
-                        () -> SlurmRules.DEFAULT,
-                        List::of),
+                        () -> cluster.slurmRules,
+                        List::of,
+                        _ -> {}),
                 machine.unguarded,
                 machine.partTransfers,
-                new Fencing(() -> cluster.fenceRules, fence::contacts, ports, fence));
-        reboots = new RebootUnderTest(new VirtualRebootSite(this), machine.rebootPlans, machine);
+                new Fencing(() -> cluster.fenceRules, fence::contacts, ports, fence),
+                reboots::awaitsReboot);
     }
 
     void start() {

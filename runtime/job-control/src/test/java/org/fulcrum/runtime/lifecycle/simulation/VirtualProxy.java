@@ -81,7 +81,7 @@ final class VirtualProxy implements SlurmAllocation {
     void start(List<VirtualProxy> tasks) {
         process.fork(() -> {
             boolean hasMoved = !started.reservation().isEmpty()
-                    || followsRequeue()
+                    || (followsRequeue() || !variable("FULCRUM_RESUME").isEmpty())
                             && awaitDecision(daemon -> daemon.lifecycle
                                     .slurm()
                                     .answerProxy(pid, UserJob.UID, () -> {
@@ -247,6 +247,7 @@ final class VirtualProxy implements SlurmAllocation {
             case "SLURM_RESTART_COUNT" -> started.restarts() == 0 ? "" : Integer.toString(started.restarts());
             case "SLURM_JOB_NUM_NODES" -> Integer.toString(owner.parts);
             case "SLURM_JOB_CPUS_PER_NODE" -> "1(x" + owner.parts + ")";
+            case "FULCRUM_RESUME" -> cluster.slurm.model.resumedBy(slurmId());
             case "FULCRUM_NETWORK" -> "off"; // the model starts the parts itself
             case "FULCRUM_PROTECT" -> owner.wantsProtection ? "20s" : "";
             default -> "";
@@ -261,6 +262,11 @@ final class VirtualProxy implements SlurmAllocation {
     @Override
     public boolean hasSeparateErrors() {
         return false;
+    }
+
+    @Override
+    public String errorFile() {
+        return "";
     }
 
     @Override

@@ -188,7 +188,8 @@ record VirtualResumes(VirtualDaemon daemon) implements JobStorage {
     }
 
     @Override
-    public void relabel(StoreEntry entry, Job job) {
-        throw new UnsupportedOperationException("no schedule uses FULCRUM_RESUME");
+    public void relabel(StoreEntry entry, StoredJob label) throws IOException {
+        daemon.reachStore();
+        daemon.cluster.store.get(entry.name()).orElseThrow().label = Optional.of(label);
     }
 }

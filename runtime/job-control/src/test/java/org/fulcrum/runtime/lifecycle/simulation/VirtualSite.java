@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
@@ -157,7 +156,7 @@ record VirtualSite(VirtualMachine self, VirtualProcess process) implements SiteN
     }
 
     @Override
-    public CompletableFuture<MoveResult> order(String node, JobRequest<MoveResult> order, Caller caller) {
+    public <R> CompletableFuture<R> order(String node, JobRequest<R> order, Caller caller) {
         return send(node, daemon -> daemon.lifecycle.carryOut(order, caller));
     }
 

@@ -107,9 +107,10 @@ final class VirtualSlurm implements ModelScheduler.Launcher {
             return;
         }
         UserJob owner = cluster.jobs.values().stream()
-                .filter(found -> found.slurmId.equals(job.id()))
+                .filter(found -> found.slurmId.equals(job.id()) || found.id.equals(model.resumedBy(job.id())))
                 .findFirst()
                 .orElseThrow();
+        owner.slurmId = job.id();
         List<VirtualProxy> tasks = new ArrayList<>();
         job.nodes().forEach(node -> tasks.add(new VirtualProxy(cluster.machine(node), owner, job, tasks.size())));
         proxies.addAll(tasks);

@@ -78,7 +78,8 @@ final class VirtualStore {
                     List.of(),
                     List.of(),
                     List.of(),
-                    false);
+                    false,
+                    List.of());
         }
 
         StoreEntry entry() {

@@ -57,7 +57,7 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
             return show(words.get(words.indexOf("show") + 1), words.getLast());
         }
         switch (words.contains("scontrol") ? words.get(words.indexOf("scontrol") + 1) : words.getFirst()) {
-            case "sbatch" -> {
+            case "sbatch", "env" -> {
                 require(
                         !model.hasReached(
                                 model.rules.maxSubmittedPerUser(),
@@ -134,7 +134,10 @@ public record ModelCommands(ModelScheduler model) implements SlurmLink {
         job.limitMinutes = Long.parseLong(values.getOrDefault("--time", "0"));
         job.priority = Long.parseLong(values.getOrDefault("--priority", Long.toString(job.priority)));
         job.beginSeconds = time(values.getOrDefault("--begin", "now"));
-        job.sleepSeconds = Long.parseLong(values.getOrDefault("--wrap", "0").replace("exec sleep ", ""));
+        job.sleepSeconds = Long.parseLong(
+                values.getOrDefault("--wrap", "0").replace("exec sleep ", "").replace("false", "0"));
+        job.resumes = values.getOrDefault("FULCRUM_RESUME", "");
+        job.cpusPerNode = Integer.parseInt(values.getOrDefault("--cpus-per-task", "1"));
         job.excluded.addAll(names(values.getOrDefault("--exclude", "")));
         return model.add(job).id;
     }

@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import org.fulcrum.runtime.slurm.JobStreams;
 import org.fulcrum.runtime.slurm.SlurmJob;
 
-/** The controller's record of a job that needs one CPU on each of its nodes. Times are in seconds since 1970. */
+/** The controller's record of a job with the same CPUs on each of its nodes. Times are in seconds since 1970. */
 final class ModelJob {
     static final long USUAL_PRIORITY = 1_000;
 
@@ -15,6 +15,11 @@ final class ModelJob {
     String name = "";
     int uid;
     int nodeCount = 1;
+    int cpusPerNode = 1;
+
+    /** The value of FULCRUM_RESUME. */
+    String resumes = "";
+
     String state = "PENDING";
 
     /** The state that follows COMPLETING. */
@@ -99,10 +104,20 @@ final class ModelJob {
                 0,
                 String.join(",", nodes),
                 new SlurmJob.Demands(
-                        "all", nodeCount, nodeCount, 0, false, false, false, "", "", String.join(",", excluded)),
+                        "all",
+                        nodeCount,
+                        nodeCount * cpusPerNode,
+                        0,
+                        false,
+                        false,
+                        false,
+                        "",
+                        "",
+                        String.join(",", excluded)),
                 new SlurmJob.Times(limitMinutes, 0, beginSeconds, startSeconds, endSeconds, preemptSeconds, 0),
                 new JobStreams("/", "", "", ""),
                 reservation,
-                comment);
+                comment,
+                new SlurmJob.Queueing(priority, "", ""));
     }
 }

@@ -104,6 +104,11 @@ public final class ModelScheduler {
         return get(id).report(now(), ruleAgainst(get(id)).orElse("Resources"), rules.hasAccounting());
     }
 
+    /** Returns the stored job that a job must continue, or the empty text. */
+    public String resumedBy(String id) {
+        return get(id).resumes;
+    }
+
     /** Returns the reservations and placeholders that exist. */
     public List<String> leftovers() {
         return Stream.concat(
@@ -131,7 +136,10 @@ public final class ModelScheduler {
             }
         }
         reservations.replaceAll((name, old) -> isInUse(name) ? new Reserved(old.nodes, old.cores, now()) : old);
-        reservations.values().removeIf(reserved -> now() - reserved.usedSeconds > 300);
+        reservations
+                .entrySet()
+                .removeIf(entry ->
+                        now() - entry.getValue().usedSeconds > (entry.getKey().contains("defrag") ? 900 : 300));
         jobs.values().stream()
                 .filter(job -> job.is("PENDING") && job.priority != 0 && job.beginSeconds <= now())
                 .sorted(Comparator.comparing((ModelJob job) -> job.reservation.isEmpty())
@@ -149,7 +157,7 @@ public final class ModelScheduler {
                 .filter(node -> !drainReasons.containsKey(node)
                         && !downNodes.contains(node)
                         && !waiting.excluded.contains(node)
-                        && freeCpus(node, waiting.reservation) > 0)
+                        && freeCpus(node, waiting.reservation) >= waiting.cpusPerNode)
                 .limit(waiting.nodeCount)
                 .toList();
         if (chosen.size() == waiting.nodeCount && ruleAgainst(waiting).isEmpty()) {
@@ -203,8 +211,10 @@ public final class ModelScheduler {
 
     /** Returns the CPUs that jobs have on a node. */
     public int usedCpus(String node) {
-        return (int)
-                jobs.values().stream().filter(job -> job.nodes.contains(node)).count();
+        return jobs.values().stream()
+                .filter(job -> job.nodes.contains(node))
+                .mapToInt(job -> job.cpusPerNode)
+                .sum();
     }
 
     int freeCpus(String node, String reservation) {

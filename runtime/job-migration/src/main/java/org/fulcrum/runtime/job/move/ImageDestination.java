@@ -232,7 +232,8 @@ abstract class ImageDestination implements JobDestination {
                 pageFiles,
                 restartWarnings.stream().map(Reason::text).toList(),
                 List.of(),
-                hasLocks);
+                hasLocks,
+                List.of());
     }
 
     @Override

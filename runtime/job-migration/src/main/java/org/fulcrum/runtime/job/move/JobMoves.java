@@ -80,15 +80,17 @@ public interface JobMoves extends JobTransport {
         }
 
         ResetRules.Occasion resetOccasion() {
-            if (cause == MoveCause.PRIORITY || cause == MoveCause.OVERDUE) {
+            if (cause == MoveCause.PRIORITY || cause == MoveCause.OVERDUE || cause == MoveCause.TIMEOUT) {
                 return ResetRules.Occasion.EVICTION;
             }
             return resetsConnections ? ResetRules.Occasion.ORDERED : ResetRules.Occasion.MOVE;
         }
 
-        /** Returns whether a node has chosen the move by itself, only to make the job faster. Nobody waits for it. */
+        /**
+         * Returns whether a node has chosen the move by itself, only to use the cluster better. Nobody waits for it.
+         */
         public boolean isOfBalance() {
-            return cause == MoveCause.LOAD;
+            return cause == MoveCause.LOAD || cause == MoveCause.ROOM;
         }
 
         /**

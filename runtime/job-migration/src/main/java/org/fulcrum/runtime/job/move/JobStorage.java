@@ -5,8 +5,8 @@ import java.util.List;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
-import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.store.StoreEntry;
+import org.fulcrum.runtime.job.store.StoredJob;
 
 /** Takes jobs out of the checkpoint directory. A move to {@code Job.STORAGE} puts them there. Thread-safe. */
 public interface JobStorage {
@@ -45,8 +45,8 @@ public interface JobStorage {
     /** Sets or removes the mark of {@link StoreEntry#isCancelled}. */
     void setCancelled(StoreEntry entry, boolean isCancelled) throws OperatorException;
 
-    /** Replaces the job in the label of an entry. Fails if the lease has changed since the listing. */
-    void relabel(StoreEntry entry, Job job) throws OperatorException, IOException;
+    /** Replaces the label of an entry. Fails if the lease has changed since the listing. */
+    void relabel(StoreEntry entry, StoredJob label) throws OperatorException, IOException;
 
     /**
      * Finishes the interrupted work of this node on some entries, and seals them with the newest key. Returns the

@@ -269,7 +269,8 @@ public final class NodeJobMoves implements JobMoves, JobEngine {
 
     private JobDestination destination(Job job, String node, Options options) throws IOException {
         return node.equals(Job.STORAGE)
-                ? new StoreDestination(context(), job, options.cause() != MoveCause.ORDER)
+                ? new StoreDestination(
+                        context(), job, options.cause() != MoveCause.ORDER && options.cause() != MoveCause.TIMEOUT)
                 : new NodeDestination(context(), job, node);
     }
 

@@ -148,11 +148,11 @@ final class NodeJobStorage implements JobStorage {
     }
 
     @Override
-    public void relabel(StoreEntry entry, Job job) throws OperatorException, IOException {
+    public void relabel(StoreEntry entry, StoredJob label) throws OperatorException, IOException {
         SealKeys.Key key = context.store().keys().current();
         change(
                 entry,
-                directory -> directory.writeLabel(entry.label().orElseThrow().with(job), key, () -> {
+                directory -> directory.writeLabel(label, key, () -> {
                     if (!directory.lease().equals(entry.lease())) {
                         throw new IllegalStateException("its lease has just changed");
                     }

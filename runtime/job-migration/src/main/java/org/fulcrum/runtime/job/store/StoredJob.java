@@ -21,6 +21,7 @@ import org.fulcrum.runtime.platform.Numbered;
  * @param restartWarnings what the job misses or notices of its files after a restart; only for people
  * @param parts in a checkpoint of several parts, the labels of the further parts
  * @param hasLocks whether a hibernated part has locks on shared files, so that no other part may run
+ * @param timeout one element in the first part of a job that its batch system has ended at its time limit
  */
 public record StoredJob(
         @Numbered(1) Job job,
@@ -39,7 +40,28 @@ public record StoredJob(
         @Numbered(14) List<PageFile> pageFiles,
         @Numbered(value = 15, optional = true) List<String> restartWarnings,
         @Numbered(16) List<StoredJob> parts,
-        @Numbered(value = 17, optional = true) boolean hasLocks) {
+        @Numbered(value = 17, optional = true) boolean hasLocks,
+        @Numbered(value = 18, optional = true) List<Timeout> timeout) {
+    /**
+     * All that is needed to submit the job again.
+     *
+     * @param handle the name of the former batch job
+     * @param request the options that request its resources
+     * @param wasRequested whether the job's user has asked for the image
+     * @param successor the id of the batch job that was last submitted for the image; may be empty
+     */
+    public record Timeout(
+            @Numbered(1) long expiresMillis,
+            @Numbered(2) String handle,
+            @Numbered(3) long limitMinutes,
+            @Numbered(4) List<String> request,
+            @Numbered(5) boolean wasRequested,
+            @Numbered(6) String successor) {
+        /** Returns a copy with another {@link #successor}. */
+        public Timeout withSuccessor(String id) {
+            return new Timeout(expiresMillis, handle, limitMinutes, request, wasRequested, id);
+        }
+    }
 
     /** A file with pages and copied files, which the images of several checkpoints can use. */
     public record PageFile(
@@ -97,7 +119,8 @@ public record StoredJob(
                 pageFiles,
                 restartWarnings,
                 parts.stream().map(part -> part.with(part.job.atNextHome())).toList(),
-                hasLocks);
+                hasLocks,
+                List.of());
     }
 
     /**
@@ -108,15 +131,21 @@ public record StoredJob(
                 changed,
                 parts.stream()
                         .map(part -> part.with(part.job.inBatchJobOf(changed)))
-                        .toList());
+                        .toList(),
+                timeout);
     }
 
     /** Returns this label of a first part with the labels of the further parts. */
     public StoredJob withParts(List<StoredJob> further) {
-        return with(job, further);
+        return with(job, further, timeout);
     }
 
-    private StoredJob with(Job changed, List<StoredJob> further) {
+    /** Returns this label with another {@link #timeout}. */
+    public StoredJob withTimeout(List<Timeout> mark) {
+        return with(job, parts, mark);
+    }
+
+    private StoredJob with(Job changed, List<StoredJob> further, List<Timeout> mark) {
         return new StoredJob(
                 changed,
                 user,
@@ -134,7 +163,8 @@ public record StoredJob(
                 pageFiles,
                 restartWarnings,
                 further,
-                hasLocks);
+                hasLocks,
+                mark);
     }
 
     /** The {@link ProcessTerms} of the job. */

@@ -169,7 +169,8 @@ final class HibernatedProgram implements AutoCloseable {
                     List.of(),
                     List.of(),
                     List.of(),
-                    false);
+                    false,
+                    List.of());
         } finally {
             members.forEach(FrozenMember::leaveWaiting);
             members.forEach(member -> member.id().signal(SIGKILL));

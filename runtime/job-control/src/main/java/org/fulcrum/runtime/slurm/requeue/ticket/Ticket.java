@@ -21,7 +21,8 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * <p>A missing key means 0. A reader skips unknown keys, and treats an unknown state as {@code moving}.
  *
  * <pre>
- * state                        moving, stored, held or queued between allocations; running or protected in one
+ * state                        moving, stored, held or queued between allocations; running or protected in one;
+ *                              timeout if the job is stored at the end of its time
  * limit, min, nice, norequeue  the job's own settings, which a handover changes; times in minutes
  * set                          the limit that Fulcrum last set, in minutes; any other limit was set by a person
  * steps, truncates             the job has used srun; Slurm does not append to its output
@@ -29,6 +30,7 @@ import org.fulcrum.runtime.slurm.SlurmJob;
  * nodes, share                 the number of nodes of a multi-node job, and its CPUs on each
  * first, force, round          the job goes first; accepts changed files; begins a new round of its total time
  * protected                    the state becomes protected again after the handover
+ * late                         storing the job at its time limit has failed
  * restart                      the job has crashed, and nobody has requested its resume
  * job, restarts                see the parameters
  * left, more, granted, kept    see the parameters; in seconds
@@ -75,6 +77,8 @@ public record Ticket(
         HELD,
         /** The job is stored, and waits in the queue. */
         QUEUED,
+        /** The job is being stored, or is stored, and then ends at its time limit. Nothing requeues it. */
+        TIMEOUT,
         /** The job is in an allocation. After another requeue, its script starts again. */
         RUNNING,
         /** The job is protected, and was in an allocation. After another requeue, it continues from its checkpoint. */
@@ -97,6 +101,8 @@ public record Ticket(
         STEPS,
         /** Slurm would truncate the job's output, so the job needs {@link SideFiles}. */
         TRUNCATES,
+        /** The job has used up its time, and could not be stored. It gets no second attempt, which would add time. */
+        LATE,
         /** The job has got the signal of {@code --signal} for its present time limit. */
         WARNED
     }

@@ -78,8 +78,10 @@ public final class TicketSettings {
     public static List<String> settled(SlurmJob job, Ticket ticket, long endMillis, long nowMillis) {
         Ticket.Terms terms = ticket.terms();
         // Further parts resume after this, so they still need FORCE.
-        Set<Ticket.Flag> flags = ticket.flags().stream()
+        boolean isLate = ticket.state() == Ticket.State.TIMEOUT && ticket.restarts() == job.restarts();
+        Set<Ticket.Flag> flags = ticket.with(Ticket.Flag.LATE).flags().stream()
                 .filter(flag -> flag == Ticket.Flag.STEPS
+                        || flag == Ticket.Flag.LATE && isLate
                         || flag == Ticket.Flag.WARNED
                         || flag == Ticket.Flag.FORCE && terms.nodes() > 0)
                 .collect(Collectors.toSet());

@@ -41,6 +41,11 @@ public record TotalTime(Duration time, Optional<String> warning) {
         return new TotalTime(Duration.ZERO, Optional.of(VARIABLE + " " + cause + "; the job ends at its time limit"));
     }
 
+    /** Returns whether the job has not got all of this time yet. */
+    public boolean exceeds(Ticket ticket) {
+        return time.toSeconds() > 60 * ticket.terms().limitMinutes() + ticket.grantedSeconds();
+    }
+
     /** Returns the time that the job gets in addition to what is left. It then has at most one whole limit. */
     public long moreSeconds(Ticket ticket) {
         long limit = 60 * ticket.terms().limitMinutes();
@@ -49,6 +54,11 @@ public record TotalTime(Duration time, Optional<String> warning) {
 
     /** Returns how long before the end of its time a job must begin to hibernate. */
     public static long marginSeconds(long limitMinutes, long bytes) {
-        return Math.min(30 * limitMinutes, MIN_MARGIN_SECONDS + bytes / BYTES_PER_SECOND);
+        return Math.min(30 * limitMinutes, writeSeconds(bytes));
+    }
+
+    /** Returns the expected duration of a hibernation. */
+    public static long writeSeconds(long bytes) {
+        return MIN_MARGIN_SECONDS + bytes / BYTES_PER_SECOND;
     }
 }
