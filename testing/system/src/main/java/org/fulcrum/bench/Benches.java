@@ -143,6 +143,12 @@ final class Benches {
                     "start and run time of a Slurm job that never moves, compared with Slurm alone",
                     nodes -> SlurmOverhead.measure()),
             new NamedBench(
+                    "schedules",
+                    "defragmentation and a timeout under Slurm; takes 20 minutes",
+                    nodes -> SchedulesBench.measure()),
+            new NamedBench(
+                    "traces", "replay of the job traces that FULCRUM_TRACES names", nodes -> TraceReplay.measure()),
+            new NamedBench(
                     "reboot",
                     "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 80 minutes",
                     nodes -> Stream.concat(RebootBench.measure().stream(), RebootMix.measure().stream())
