@@ -48,7 +48,7 @@ final class TimeChecks {
     private final SlurmContext context;
     private final Evictions evictions;
 
-    /** The jobs whose AdminComment may have a {@link TimeWish}, until their next check. */
+    /** The jobs whose AdminComment may have a {@link TimeWish}. */
     private final Set<String> updated = ConcurrentHashMap.newKeySet();
 
     TimeChecks(SlurmContext context, Evictions evictions) {
