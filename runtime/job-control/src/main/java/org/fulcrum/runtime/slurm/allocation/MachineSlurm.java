@@ -19,7 +19,6 @@ import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.StatusLinks;
 import org.fulcrum.runtime.slurm.StepHistory;
 import org.fulcrum.runtime.slurm.node.SlurmWatch;
-import org.fulcrum.runtime.slurm.timeout.OwnHandlers;
 
 /** Slurm on a real node. */
 public record MachineSlurm(String self, SlurmWatch watch, StatusLinks statusLinks) implements LocalSlurm {

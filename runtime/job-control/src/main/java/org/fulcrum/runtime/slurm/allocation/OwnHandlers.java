@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.timeout;
+package org.fulcrum.runtime.slurm.allocation;
 
 import static org.fulcrum.runtime.abi.SignalNumbers.SIGTERM;
 
