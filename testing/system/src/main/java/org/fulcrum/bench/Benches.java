@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.fulcrum.bench.result.Measurement;
+import org.fulcrum.bench.schedules.SchedulesBench;
+import org.fulcrum.bench.schedules.TraceReplay;
 
 /** The list of all benches. Most of them share one lab of two nodes. Benches of whole clusters start their own labs. */
 final class Benches {

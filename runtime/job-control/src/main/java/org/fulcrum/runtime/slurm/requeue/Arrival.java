@@ -26,6 +26,7 @@ import org.fulcrum.runtime.log.Failures;
 import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.slurm.InnerSlurm;
 import org.fulcrum.runtime.slurm.SlurmException;
+import org.fulcrum.runtime.slurm.SlurmFaultPoint;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;
 import org.fulcrum.runtime.slurm.requeue.ticket.TicketSettings;

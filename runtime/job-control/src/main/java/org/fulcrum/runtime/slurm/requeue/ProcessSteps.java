@@ -14,6 +14,7 @@ import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobCheckpoints;
 import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.log.LogEvent;
+import org.fulcrum.runtime.slurm.SlurmFaultPoint;
 import org.fulcrum.runtime.slurm.SlurmJob;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;
 import org.fulcrum.runtime.slurm.requeue.ticket.Ticket;

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.lifecycle.ports.JobProcesses;
 import org.fulcrum.runtime.lifecycle.ports.StoredImages;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmFaultPoint;
 import org.fulcrum.runtime.slurm.SlurmSettings;
 import org.fulcrum.runtime.slurm.allocation.LocalSlurm;
 import org.fulcrum.runtime.slurm.allocation.SlurmAllocation;

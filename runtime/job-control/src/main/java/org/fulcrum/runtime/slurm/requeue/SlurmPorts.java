@@ -12,6 +12,7 @@ import org.fulcrum.runtime.member.config.SlurmRules;
 import org.fulcrum.runtime.move.Engine;
 import org.fulcrum.runtime.move.steps.FaultPoints;
 import org.fulcrum.runtime.slurm.SlurmController;
+import org.fulcrum.runtime.slurm.SlurmFaultPoint;
 import org.fulcrum.runtime.slurm.StatusLinks;
 import org.fulcrum.runtime.slurm.allocation.LocalSlurm;
 import org.fulcrum.runtime.slurm.allocation.MachineSlurm;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.fulcrum.runtime.job.Job;
+import org.fulcrum.runtime.slurm.SlurmFaultPoint;
 import org.fulcrum.runtime.slurm.SlurmJob;
-import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
 import org.junit.jupiter.api.Test;
 
 /** Tries an event at each moment of a window, because the moment that matters lasts only some milliseconds. */

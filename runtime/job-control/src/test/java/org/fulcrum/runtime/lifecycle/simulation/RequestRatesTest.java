@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.fulcrum.runtime.core.residency.ImageLease;
 import org.fulcrum.runtime.job.Job;
-import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
+import org.fulcrum.runtime.slurm.SlurmFaultPoint;
 import org.fulcrum.testing.TestRun;
 import org.junit.jupiter.api.Test;
 

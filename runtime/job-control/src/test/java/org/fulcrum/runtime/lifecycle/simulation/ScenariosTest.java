@@ -13,7 +13,7 @@ import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.JobFaultPoint;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.scheduling.JobDrainOrder;
-import org.fulcrum.runtime.slurm.requeue.SlurmFaultPoint;
+import org.fulcrum.runtime.slurm.SlurmFaultPoint;
 import org.junit.jupiter.api.Test;
 
 /** Simulates chosen orders of events, and checks times that random schedules leave open. */

@@ -1,4 +1,4 @@
-package org.fulcrum.bench;
+package org.fulcrum.bench.schedules;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import org.fulcrum.runtime.sim.batch.Workload;
  * Replays the traces that {@code FULCRUM_TRACES} names, with and without defragmentation
  * (docs/engineers/benchmarks.md).
  */
-final class TraceReplay {
+public final class TraceReplay {
     private static final String HEADINGS =
             "submit_s,run_s,limit_s,nodes,cpus_per_node,mem_mib_per_node,exclusive,node_types,user";
 
@@ -43,7 +43,8 @@ final class TraceReplay {
 
     private TraceReplay() {}
 
-    static List<Measurement> measure() throws IOException {
+    /** Runs the benchmark. */
+    public static List<Measurement> measure() throws IOException {
         String traces = System.getenv().getOrDefault("FULCRUM_TRACES", "");
         if (traces.isBlank()) {
             System.err.println("bench: no trace is replayed, because FULCRUM_TRACES names none");

@@ -1,4 +1,4 @@
-package org.fulcrum.runtime.slurm.requeue;
+package org.fulcrum.runtime.slurm;
 
 /** The points in the handover of a Slurm job at which tests can make something fail, in their order. */
 public enum SlurmFaultPoint {

@@ -1,4 +1,4 @@
-package org.fulcrum.bench;
+package org.fulcrum.bench.schedules;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +13,7 @@ import org.fulcrum.bench.result.Samples;
 import org.fulcrum.lab.Lab;
 
 /** Measures defragmentation and a timeout in a lab with Slurm. */
-final class SchedulesBench {
+public final class SchedulesBench {
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     /**
@@ -51,7 +51,8 @@ final class SchedulesBench {
 
     private SchedulesBench() {}
 
-    static List<Measurement> measure() throws IOException {
+    /** Runs the benchmark. */
+    public static List<Measurement> measure() throws IOException {
         try (Lab lab = Lab.upWithArguments("bench-schedules", "--slurm", "--nodes", "4")) {
             double[] without = run(lab, MIX);
             for (String node : lab.nodes()) {
