@@ -129,7 +129,7 @@ record JobRequests(
             case JobAction.Hibernate a -> orders.hibernate(orders.movableJob(part, caller), a, caller);
             case JobAction.Checkpoint _ -> protection.checkpoint(orders.movableJob(part, caller));
             case JobAction.Resume a -> stored.resume(part.job(), a, caller);
-            case JobAction.Resubmit(long minutes) -> stored.resubmit(part.job(), minutes, caller);
+            case JobAction.Resubmit a -> stored.resubmit(part.job(), a, caller);
             case JobAction.Update a -> slurm.update(orders.controlledJob(part, caller), a);
             case JobAction.Signal(int signal) ->
                 part.isStored()

@@ -108,8 +108,7 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
         ImageLease lease = entry.lease().orElseThrow();
         boolean isInDoubt = lease.stage() == ImageLease.Stage.RESUMED && !present.contains(lease.node());
         boolean isCancelled = entry.isCancelled() && !isInDoubt;
-        Optional<StoredJob.Timeout> timeout =
-                entry.label().flatMap(label -> label.timeout().stream().findFirst());
+        Optional<StoredJob.Timeout> timeout = entry.timeout();
         JobRow.Stored image = new JobRow.Stored(
                 JobListing.time(storedMillis(entry)),
                 entry.label().map(StoredJob::node).orElse(""),
@@ -215,13 +214,13 @@ record StoredJobs(JobPorts ports, ImageSteps images, IntFunction<String> userNam
     }
 
     /** Returns the id of the new Slurm job. */
-    String resubmit(String id, long minutes, Caller caller) throws OperatorException {
+    String resubmit(String id, JobAction.Resubmit action, Caller caller) throws OperatorException {
         StoreEntry entry = images.controlledEntry(id, caller);
         if (slurmJobs(List.of(entry)).isEmpty()) {
             throw new OperatorException(
                     Obstacle.SLURM.code(), "job " + id + " is no Slurm job; resume it without --time");
         }
-        return slurm.resubmit(entry, minutes);
+        return slurm.resubmit(entry, action);
     }
 
     /** Returns the name of this node. */

@@ -106,7 +106,8 @@ public record Placeholder(
         return words;
     }
 
-    private static void addUnlessEmpty(List<String> words, String option, String value) {
+    /** Adds an option of sbatch if it has a value. */
+    public static void addUnlessEmpty(List<String> words, String option, String value) {
         if (!value.isEmpty()) {
             words.add(option + value);
         }

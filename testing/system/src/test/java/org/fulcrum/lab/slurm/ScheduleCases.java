@@ -76,6 +76,21 @@ abstract class ScheduleCases extends ScheduleSite {
     }
 
     @Test
+    void forceAcceptsAFileThatHasChangedSinceTheTimeout() throws IOException {
+        try (BatchJob job = new BatchJob(lab, "-t 30", "exec 9>>data; " + SCRIPT)) {
+            run("scontrol update EndTime=now+10 JobId=" + job.id() + "; fulcrum update --timeout store " + job.name());
+            job.awaitFields("TIMEOUT", "State");
+            run("echo changed >>" + job.file("data"));
+
+            assertContains(
+                    "without --allow-cpu-mismatch", attempt("fulcrum resume --allow-cpu-mismatch " + job.name()));
+            job.resume();
+            awaitOutput("FAILED", "n3", "squeue -h -t all -o %T -j " + resume(job.name(), "--force"));
+            assertTrue(job.text("out").matches("before\nafter n. kept"), job.text("out"));
+        }
+    }
+
+    @Test
     void resumeEscapesNoLimitAndItsImageExpires() throws IOException {
         try (Closeable _ = configureNodes("slurm.timeout.expiry=90s");
                 Closeable _ = configure("OverTimeLimit=1", "EnforcePartLimits=ALL");

@@ -31,7 +31,7 @@ public sealed interface JobAction<R> {
      * Queues a job that has timed out as a new Slurm job, and returns the id of that job. With 0 minutes, the job gets
      * its former limit.
      */
-    record Resubmit(long minutes) implements JobAction<String> {}
+    record Resubmit(long minutes, boolean acceptsChangedFiles) implements JobAction<String> {}
 
     /** Changes what happens to a running Slurm job at its time limit. With 0 minutes, its total time stays. */
     record Update(long totalMinutes, Optional<Boolean> storesAtTimeout) implements JobAction<String> {}

@@ -127,7 +127,7 @@ public final class RequestSamples {
                 new JobRequest.ListRooms(true),
                 new JobRequest.MakeRoom("4711", true),
                 new JobRequest.MoveForRoom("3", "n2", "makes room", true),
-                PartStep.ofStored("j-a", new JobAction.Resubmit(240)),
+                PartStep.ofStored("j-a", new JobAction.Resubmit(240, true)),
                 new PartStep<>("j-a", 7, new JobAction.Update(600, Optional.of(true))),
                 new Query.Events(Instant.ofEpochSecond(5)),
                 new Query.NodeSamples("n2"),

@@ -105,7 +105,13 @@ record JobOrderVerbs(
             throw new OperatorException(
                     "bad-request", "Slurm chooses the node of job " + job.knownId() + "; resume it without a node");
         }
-        String id = LocalReplies.awaitEnd(send(keyOf(job), true, new JobAction.Resubmit(minutes)));
+        if (options().allowsCpuMismatch()) {
+            throw new OperatorException(
+                    "bad-request",
+                    "Slurm chooses the node of job " + job.knownId() + "; resume it without --allow-cpu-mismatch");
+        }
+        String id = LocalReplies.awaitEnd(
+                send(keyOf(job), true, new JobAction.Resubmit(minutes, options().acceptsChangedFiles())));
         JsonObject answer = LocalReplies.ok("queuedAs", new JsonPrimitive(id));
         answer.addProperty("accepted", true);
         return withNames(answer, job);

@@ -79,19 +79,17 @@ final class SlurmVerbs {
 
     /** Warns a proxy whose job may not get its total time. */
     static JsonObject totalTime(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
-        Optional<String> warning = jobsOf(member).slurm().checkTotalTime(caller.pid(), caller.uid());
-        JsonObject answer = LocalReplies.ok("checked", new JsonPrimitive(true));
-        warning.ifPresent(text -> answer.addProperty("warning", text));
-        return answer;
+        return checked(jobsOf(member).slurm().checkTotalTime(caller.pid(), caller.uid()));
     }
 
     /** Gives a proxy that ends without a script the last line of its job's output, if there is one. */
     static JsonObject end(ClusterOperator.MemberParts member, PeerCredentials caller) throws OperatorException {
+        return checked(jobsOf(member).slurm().answerEnd(caller.pid(), caller.uid()));
+    }
+
+    private static JsonObject checked(Optional<String> warning) {
         JsonObject answer = LocalReplies.ok("checked", new JsonPrimitive(true));
-        jobsOf(member)
-                .slurm()
-                .answerEnd(caller.pid(), caller.uid())
-                .ifPresent(text -> answer.addProperty("warning", text));
+        warning.ifPresent(text -> answer.addProperty("warning", text));
         return answer;
     }
 

@@ -76,7 +76,7 @@ final class AccountingValues {
 
     /** Returns the mebibytes of a size such as {@code 4G}. A bare number counts as mebibytes. */
     static long mebibytes(String text) {
-        return amount(text.endsWith("K") ? "1" : text, "MGTP");
+        return text.endsWith("K") ? Math.ceilDiv(amount(text, " K"), 1 << 20) : amount(text, "MGTP");
     }
 
     /** {@code units} has the suffixes for the powers of 1,024. */

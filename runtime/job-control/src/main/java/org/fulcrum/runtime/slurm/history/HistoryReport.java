@@ -15,7 +15,7 @@ import org.fulcrum.runtime.sim.batch.Workload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a site would have gained. The names are the keys of {@code fulcrum survey --history --json}.
+ * The gain that a site would have had. The names are the keys of {@code fulcrum survey --history --json}.
  *
  * @param from the first start
  * @param to the last end

@@ -19,6 +19,9 @@ public record Adoptions(SlurmContext context) {
     /** The variable with which a user names the stored job. */
     static final String VARIABLE = "FULCRUM_RESUME";
 
+    /** The variable that carries {@code resume --force} to the new Slurm job. */
+    static final String FORCE_VARIABLE = "FULCRUM_RESUME_FORCE";
+
     /** Returns how a user continues a job that Slurm no longer has. */
     public static String advice(Job job) {
         return "its user can continue it with `sbatch "
@@ -31,7 +34,8 @@ public record Adoptions(SlurmContext context) {
      *
      * @throws OperatorException if the checkpoint directory fails
      */
-    Optional<String> adopt(String jobId, String slurmId, int uid) throws IOException, OperatorException {
+    Optional<String> adopt(String jobId, String slurmId, int uid, boolean acceptsChangedFiles)
+            throws IOException, OperatorException {
         Optional<Job> stored =
                 jobId.matches("j-[a-z0-9]{12}") ? entryOf(jobId, uid).map(Adoptions::jobIn) : Optional.empty();
         if (stored.isEmpty()) {
@@ -65,7 +69,7 @@ public record Adoptions(SlurmContext context) {
                                     .withTimeout(List.of()));
             context.moves().storage().setCancelled(part.get(), false);
         }
-        context.slurm().change(slurmId, now -> settings(job, now));
+        context.slurm().change(slurmId, now -> settings(job, now, acceptsChangedFiles));
         return Optional.empty();
     }
 
@@ -73,7 +77,7 @@ public record Adoptions(SlurmContext context) {
      * Returns the settings that give the Slurm job {@code next} a ticket. An existing ticket stays, because it counts
      * the job's total time, and a user can ask for an adoption in the job's own allocation.
      */
-    static List<String> settings(Job job, SlurmJob next) {
+    static List<String> settings(Job job, SlurmJob next, boolean acceptsChangedFiles) {
         if (Ticket.of(next).isPresent()) {
             return List.of();
         }
@@ -84,7 +88,7 @@ public record Adoptions(SlurmContext context) {
                         job.isProtected() ? Set.of(Ticket.Flag.PROTECTED) : Set.of(),
                         next.times().startSeconds() * 1000)
                 .withRestarts(next.restarts() - 1);
-        return List.of(TicketSettings.comment(next, ticket));
+        return List.of(TicketSettings.comment(next, acceptsChangedFiles ? ticket.with(Ticket.Flag.FORCE) : ticket));
     }
 
     /** Returns why the Slurm job {@code next} must not take a job. */

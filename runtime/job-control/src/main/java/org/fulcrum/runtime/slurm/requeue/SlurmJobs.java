@@ -22,6 +22,7 @@ import org.fulcrum.runtime.job.BatchSystem;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.move.JobTransport;
+import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.lifecycle.JobOperation;
 import org.fulcrum.runtime.lifecycle.Observations;
 import org.fulcrum.runtime.lifecycle.RunningJob;
@@ -204,7 +205,12 @@ public final class SlurmJobs {
 
     private Start adopt(SlurmAllocation proxy, int uid) throws IOException, OperatorException {
         String id = proxy.variable(Adoptions.VARIABLE);
-        Optional<String> refusal = new Adoptions(context).adopt(id, proxy.slurmId(), uid);
+        Optional<String> refusal = new Adoptions(context)
+                .adopt(
+                        id,
+                        proxy.slurmId(),
+                        uid,
+                        !proxy.variable(Adoptions.FORCE_VARIABLE).isEmpty());
         return new Start(
                 Optional.of(id).filter(_ -> refusal.isEmpty()),
                 false,
@@ -356,7 +362,7 @@ public final class SlurmJobs {
                 ? Optional.empty()
                 : context.images()
                         .imageOf(job.get().id())
-                        .flatMap(TimedOutJobs::markIn)
+                        .flatMap(StoreEntry::timeout)
                         .map(mark -> "the job has timed out, and its state is stored; " + TimedOutJobs.advice(mark));
     }
 

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.job.store.StoreEntry;
@@ -333,7 +334,7 @@ public final class StoredSlurmJobs {
                 context.slurm().cancel(successor.get().id());
             }
             // A job that is timing out must not count as cancelled.
-            Optional<SlurmJob> found = TimedOutJobs.markIn(entry).isPresent() ? Optional.empty() : ask(job);
+            Optional<SlurmJob> found = entry.timeout().isPresent() ? Optional.empty() : ask(job);
             if (found.isPresent()) {
                 context.slurm().cancel(job.slurmId());
                 removeRoom(found.get());
@@ -355,7 +356,9 @@ public final class StoredSlurmJobs {
         long startNanos = context.clock().nanos();
         StoredJob label = entry.label().orElseThrow();
         long bytes = label.memoryBytes();
-        Job job = label.timeout().isEmpty() ? label.job() : label.job().withSlurmId(resubmit(entry, 0));
+        Job job = label.timeout().isEmpty()
+                ? label.job()
+                : label.job().withSlurmId(resubmit(entry, new JobAction.Resubmit(0, acceptsChangedFiles)));
         try {
             if (label.timeout().isEmpty()) {
                 enqueue(job, acceptsChangedFiles);
@@ -384,10 +387,10 @@ public final class StoredSlurmJobs {
         }
     }
 
-    /** Queues a job that has timed out as a new Slurm job, and returns its id. 0 minutes mean the former limit. */
-    public String resubmit(StoreEntry entry, long minutes) throws OperatorException {
+    /** Queues a job that has timed out as a new Slurm job, and returns its id. */
+    public String resubmit(StoreEntry entry, JobAction.Resubmit action) throws OperatorException {
         try {
-            return timedOut.resubmit(entry, minutes);
+            return timedOut.resubmit(entry, action);
         } catch (IOException e) {
             throw new OperatorException(Obstacle.SLURM.code(), Failures.describe(e));
         }

@@ -136,6 +136,7 @@ final class TimeChecks {
     }
 
     private StepResult checkLimit(Job job, SlurmJob slurmJob, SlurmAllocation proxy) throws IOException {
+        TimedOutJobs timedOut = new TimedOutJobs(context);
         Ticket ticket = Ticket.issue(
                 slurmJob,
                 job.id(),
@@ -143,10 +144,8 @@ final class TimeChecks {
                 Set.of(),
                 context.clock().epochMillis());
         if (context.totalTimeOf(proxy, slurmJob.adminComment()).exceeds(ticket)) {
-            long bytes =
-                    context.local().memoryBytes(job) * Math.max(1, job.parts().size());
             long spareSeconds = ticket.leftSeconds()
-                    - TotalTime.marginSeconds(ticket.terms().limitMinutes(), bytes);
+                    - TotalTime.marginSeconds(ticket.terms().limitMinutes(), timedOut.bytesOf(job));
             if (spareSeconds > 0) {
                 return approach(spareSeconds, MAX_PAUSE_SECONDS);
             }
@@ -154,8 +153,7 @@ final class TimeChecks {
             return SOON;
         }
         Optional<Long> earliest = earliestTimeout(job, proxy, slurmJob.adminComment());
-        Optional<TimeoutSchedule> schedule =
-                earliest.isEmpty() ? Optional.empty() : new TimedOutJobs(context).scheduleOf(job, slurmJob);
+        Optional<TimeoutSchedule> schedule = earliest.isEmpty() ? Optional.empty() : timedOut.scheduleOf(job, slurmJob);
         long spareSeconds = schedule.filter(found -> found.storeSeconds() >= earliest.orElseThrow())
                 .filter(_ -> !slurmJob.isPreempted() && !Ticket.has(slurmJob, Ticket.Flag.LATE))
                 .map(found -> found.storeSeconds() - context.clock().epochMillis() / 1000)

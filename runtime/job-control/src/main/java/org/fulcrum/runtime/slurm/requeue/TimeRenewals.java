@@ -109,9 +109,7 @@ final class TimeRenewals {
      * Such a job gets only its first extension. If Slurm ends the job during its hibernation, the hibernation ends too.
      */
     private static boolean timesOut(SlurmJob job) {
-        return Ticket.of(job)
-                .filter(ticket -> ticket.state() == Ticket.State.TIMEOUT && ticket.restarts() == job.restarts())
-                .isPresent();
+        return Ticket.of(job).filter(ticket -> ticket.timesOutIn(job)).isPresent();
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.request.JobAction;
 import org.fulcrum.runtime.job.Job;
 import org.fulcrum.runtime.job.store.StoreEntry;
 import org.fulcrum.runtime.job.store.StoredJob;
@@ -32,7 +33,7 @@ record TimedOutJobs(SlurmContext context) {
         return context.slurmPorts().rules().get().timeouts();
     }
 
-    private long bytesOf(Job job) {
+    long bytesOf(Job job) {
         return context.local().memoryBytes(job) * Math.max(1, job.parts().size());
     }
 
@@ -126,10 +127,6 @@ record TimedOutJobs(SlurmContext context) {
         context.images().end(job.id(), SIGTERM);
     }
 
-    static Optional<StoredJob.Timeout> markIn(StoreEntry entry) {
-        return entry.label().flatMap(label -> label.timeout().stream().findFirst());
-    }
-
     /** Returns how the user of a job continues it, as the end of a sentence. */
     static String advice(StoredJob.Timeout mark) {
         return "until " + Instant.ofEpochMilli(mark.expiresMillis()).truncatedTo(ChronoUnit.SECONDS)
@@ -138,7 +135,7 @@ record TimedOutJobs(SlurmContext context) {
     }
 
     boolean hasExpired(StoreEntry entry) {
-        return markIn(entry)
+        return entry.timeout()
                 .filter(mark -> context.clock().epochMillis() > mark.expiresMillis())
                 .isPresent();
     }
@@ -157,7 +154,7 @@ record TimedOutJobs(SlurmContext context) {
 
     /** Returns the Slurm job that waits to continue a stored job. */
     Optional<SlurmJob> successorOf(StoreEntry entry) throws IOException {
-        Optional<String> id = markIn(entry).map(StoredJob.Timeout::successor).filter(found -> !found.isEmpty());
+        Optional<String> id = entry.timeout().map(StoredJob.Timeout::successor).filter(found -> !found.isEmpty());
         return id.isEmpty()
                 ? Optional.empty()
                 : context.slurm()
@@ -166,15 +163,11 @@ record TimedOutJobs(SlurmContext context) {
                                 && found.owner().uid() == entry.user().uid());
     }
 
-    /**
-     * Submits a new Slurm job as the job's user, which takes the image when it starts. Returns its id.
-     *
-     * @param minutes the time limit; 0 for the former one
-     */
-    String resubmit(StoreEntry entry, long minutes) throws IOException, OperatorException {
+    /** Submits a new Slurm job as the job's user, which takes the image when it starts. Returns its id. */
+    String resubmit(StoreEntry entry, JobAction.Resubmit action) throws IOException, OperatorException {
         StoredJob label = entry.label().orElseThrow();
         Job job = label.job();
-        StoredJob.Timeout mark = markIn(entry)
+        StoredJob.Timeout mark = entry.timeout()
                 .orElseThrow(() -> RequeueCheck.refusal(
                         job, "has not timed out, and keeps its remaining time; resume it without --time"));
         Optional<SlurmJob> successor = successorOf(entry);
@@ -186,9 +179,12 @@ record TimedOutJobs(SlurmContext context) {
                 .job(job.slurmId())
                 .filter(found -> !found.isOver() && StoredSlurmJobs.isRecordOf(job, found));
         List<String> options = new ArrayList<>(mark.request());
-        options.add("--time=" + (minutes == 0 ? mark.limitMinutes() : minutes));
+        options.add("--time=" + (action.minutes() == 0 ? mark.limitMinutes() : action.minutes()));
         former.ifPresent(found -> options.add("--dependency=afterany:" + found.handle()));
         List<String> variables = new ArrayList<>(List.of(Adoptions.VARIABLE + "=" + job.id()));
+        if (action.acceptsChangedFiles()) {
+            variables.add(Adoptions.FORCE_VARIABLE + "=1");
+        }
         if (mark.wasRequested()) {
             variables.add(TimeWish.TIMEOUT.variable() + "=" + TimeWish.STORE);
         }

@@ -1,5 +1,7 @@
 package org.fulcrum.runtime.slurm.timeout;
 
+import static org.fulcrum.runtime.slurm.Placeholder.addUnlessEmpty;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.fulcrum.runtime.slurm.SlurmJob;
@@ -21,23 +23,17 @@ public final class Resubmission {
                 "--ntasks-per-node=1",
                 demands.isExclusive() ? "--exclusive" : "--cpus-per-task=" + demands.processors(),
                 "--open-mode=append"));
-        add(options, "--mem=", demands.memoryBytes() == 0 ? "" : (demands.memoryBytes() >> 20) + "M");
-        add(options, "--partition=", demands.partition());
-        add(options, "--account=", job.owner().account());
-        add(options, "--qos=", job.owner().qos());
-        add(options, "--constraint=", demands.constraint());
-        add(options, "--licenses=", demands.licences());
-        add(options, "--exclude=", excludedNodes);
-        add(options, "--nice=", job.nice() > 0 ? Integer.toString(job.nice()) : "");
-        add(options, "--job-name=", name);
-        add(options, "--chdir=", job.streams().directory());
-        add(options, "--output=", errorFile.replace("%", "%%"));
+        addUnlessEmpty(options, "--mem=", demands.memoryBytes() == 0 ? "" : (demands.memoryBytes() >> 20) + "M");
+        addUnlessEmpty(options, "--partition=", demands.partition());
+        addUnlessEmpty(options, "--account=", job.owner().account());
+        addUnlessEmpty(options, "--qos=", job.owner().qos());
+        addUnlessEmpty(options, "--constraint=", demands.constraint());
+        addUnlessEmpty(options, "--licenses=", demands.licences());
+        addUnlessEmpty(options, "--exclude=", excludedNodes);
+        addUnlessEmpty(options, "--nice=", job.nice() > 0 ? Integer.toString(job.nice()) : "");
+        addUnlessEmpty(options, "--job-name=", name);
+        addUnlessEmpty(options, "--chdir=", job.streams().directory());
+        addUnlessEmpty(options, "--output=", errorFile.replace("%", "%%"));
         return options;
-    }
-
-    private static void add(List<String> options, String option, String value) {
-        if (!value.isEmpty()) {
-            options.add(option + value);
-        }
     }
 }

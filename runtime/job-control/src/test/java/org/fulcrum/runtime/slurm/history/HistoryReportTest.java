@@ -63,6 +63,12 @@ class HistoryReportTest {
         assertEquals((330 + 30) / 5.0, replay.withDefragmentation().meanSeconds(), 12);
     }
 
+    @ParameterizedTest
+    @CsvSource({"100, 100", "1K, 1", "4194304K, 4096", "1.50G, 1536", "2T, 2097152"})
+    void memoryIsReadInEachUnit(String text, long mebibytes) {
+        assertEquals(mebibytes, AccountingValues.mebibytes(text));
+    }
+
     static Stream<String> sameOutputs() {
         return Stream.of(
                 OUTPUT.replace("\n", "|\n"),

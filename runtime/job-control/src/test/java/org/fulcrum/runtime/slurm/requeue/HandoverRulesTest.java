@@ -211,12 +211,13 @@ class HandoverRulesTest {
         SlurmJob own = allocation("7", round);
 
         assertEquals(Optional.empty(), Adoptions.obstacle(job, Optional.of(own), own)); // as in a repeated adoption
-        assertEquals(List.of(), Adoptions.settings(job, own));
+        assertEquals(List.of(), Adoptions.settings(job, own, false));
         assertTrue(Adoptions.obstacle(job, Optional.empty(), allocation("6", round))
                 .isPresent());
         assertEquals(
                 List.of("AdminComment=fulcrum:job=j-a,state=queued,restarts=-1,norequeue=1"),
-                Adoptions.settings(job, allocation("8", "")));
+                Adoptions.settings(job, allocation("8", ""), false));
+        assertTrue(Adoptions.settings(job, allocation("8", ""), true).getFirst().contains("force=1"));
     }
 
     @ParameterizedTest

@@ -121,4 +121,9 @@ public record StoreEntry(
     public boolean hasNodeOff(long epoch, int position) {
         return files.contains(CheckpointFiles.nodeOffName(epoch, position));
     }
+
+    /** Returns the mark of a job that was stored at its time limit. */
+    public Optional<StoredJob.Timeout> timeout() {
+        return label().flatMap(found -> found.timeout().stream().findFirst());
+    }
 }

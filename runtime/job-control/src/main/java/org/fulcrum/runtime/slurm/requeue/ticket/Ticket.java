@@ -285,6 +285,11 @@ public record Ticket(
         return state == State.PROTECTED && slurmJob.restarts() > restarts;
     }
 
+    /** Returns whether the job is being stored at the end of the allocation that it has now. */
+    public boolean timesOutIn(SlurmJob slurmJob) {
+        return state == State.TIMEOUT && restarts == slurmJob.restarts();
+    }
+
     public boolean isProtected() {
         return state == State.PROTECTED || flags.contains(Flag.PROTECTED);
     }

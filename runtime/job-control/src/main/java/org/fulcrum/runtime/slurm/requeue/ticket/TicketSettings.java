@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.slurm.requeue.ticket;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -78,13 +79,14 @@ public final class TicketSettings {
     public static List<String> settled(SlurmJob job, Ticket ticket, long endMillis, long nowMillis) {
         Ticket.Terms terms = ticket.terms();
         // Further parts resume after this, so they still need FORCE.
-        boolean isLate = ticket.state() == Ticket.State.TIMEOUT && ticket.restarts() == job.restarts();
-        Set<Ticket.Flag> flags = ticket.with(Ticket.Flag.LATE).flags().stream()
+        Set<Ticket.Flag> flags = ticket.flags().stream()
                 .filter(flag -> flag == Ticket.Flag.STEPS
-                        || flag == Ticket.Flag.LATE && isLate
                         || flag == Ticket.Flag.WARNED
                         || flag == Ticket.Flag.FORCE && terms.nodes() > 0)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        if (ticket.timesOutIn(job)) {
+            flags.add(Ticket.Flag.LATE);
+        }
         long shiftSeconds = endMillis == 0
                 ? 0
                 : Math.max(endMillis, nowMillis) / 1000 - job.times().endSeconds();
