@@ -34,6 +34,8 @@ final class RankReporter {
     private final LongSupplier clockMillis;
     private final Map<String, Long> skippedUntil = new ConcurrentHashMap<>();
     private volatile Map<ProcessKey, String> planners = Map.of();
+    private List<RankSampler.LocalRank> latestRanks = List.of();
+    private boolean wasAutomatic;
 
     RankReporter(BalanceInputs inputs, Engine engine, RequestSender requests, LongSupplier clockMillis) {
         this.inputs = inputs;
@@ -48,9 +50,16 @@ final class RankReporter {
         List<RankSampler.LocalRank> ranks = sampler.sample(own, now).stream()
                 .filter(rank -> !skippedUntil.containsKey(rank.planner()) && canPlan(rank.planner()))
                 .toList();
+        boolean isAutomatic = inputs.parameters().get().automation().movesProcesses();
+        if (isAutomatic && !wasAutomatic) {
+            // Otherwise the rules for single processes would move the ranks before their planner has answered.
+            setOwned(latestRanks, new RankOwnership(true, Map.of()));
+        }
+        wasAutomatic = isAutomatic;
         if (ranks.isEmpty()) {
             return;
         }
+        latestRanks = ranks;
         planners = ranks.stream()
                 .collect(Collectors.toMap(RankSampler.LocalRank::process, RankSampler.LocalRank::planner, (a, _) -> a));
         // A new rank belongs to its planner until that has answered.
