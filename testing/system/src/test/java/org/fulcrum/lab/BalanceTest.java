@@ -115,7 +115,7 @@ class BalanceTest {
                 .filter(move -> List.of("n3", "n4").contains(move.get("to").getAsString()))
                 .findFirst()
                 .orElseThrow();
-        assertTrue(moved.get("why").getAsString().startsWith("leaves a crowded node: pace "), moved::toString);
+        assertTrue(moved.get("why").getAsString().startsWith("leaves a crowded node: n"), moved::toString);
     }
 
     @Test

@@ -155,7 +155,7 @@ class PlacementTest {
                         .getAsJsonObject()
                         .get("moved")
                         .toString()
-                        .contains("leaves a crowded node: pace "));
+                        .contains("leaves a crowded node: n1 had "));
         until("n1 lists the program on its new node", () -> programsPerNode().size() > 1);
     }
 

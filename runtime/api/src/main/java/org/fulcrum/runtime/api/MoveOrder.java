@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.api;
 
+import java.util.Objects;
 import java.util.Optional;
+import org.fulcrum.runtime.api.balancing.PromisedGain;
 
 /**
  * Options of an order to move a process, and the reason for the order.
@@ -28,19 +30,27 @@ public record MoveOrder(boolean allowsCpuMismatch, Optional<Motive> motive, Stri
      * @param reason reason as one line for people, at most {@value #MAX_REASON_CHARS} characters
      * @param expectedPace speed that the target must offer the process, in seconds of its work per second
      * @param cpuDemand number of processors that the process would use
+     * @param promise lets the home node compare the promised gain with the real one; may be empty
      */
-    public record Motive(MoveCause cause, String reason, double expectedPace, double cpuDemand) {
+    public record Motive(
+            MoveCause cause, String reason, double expectedPace, double cpuDemand, Optional<PromisedGain> promise) {
         /** Max length of the reason, characters. */
         public static final int MAX_REASON_CHARS = 300;
 
         /** Shortens a reason that is too long. */
         public Motive {
             reason = PlainText.shortened(reason, MAX_REASON_CHARS);
+            promise = Objects.requireNonNullElse(promise, Optional.empty());
+        }
+
+        /** Creates a motive without a promise. */
+        public Motive(MoveCause cause, String reason, double expectedPace, double cpuDemand) {
+            this(cause, reason, expectedPace, cpuDemand, Optional.empty());
         }
 
         /** Returns a copy with another cause. */
         public Motive withCause(MoveCause other) {
-            return new Motive(other, reason, expectedPace, cpuDemand);
+            return new Motive(other, reason, expectedPace, cpuDemand, promise);
         }
     }
 

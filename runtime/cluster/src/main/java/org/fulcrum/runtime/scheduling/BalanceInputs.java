@@ -1,10 +1,16 @@
 package org.fulcrum.runtime.scheduling;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.balancing.NodeLoad;
+import org.fulcrum.runtime.api.balancing.PromisedGain;
 import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.MoveLimits;
 import org.fulcrum.runtime.core.balance.Parameters;
@@ -51,5 +57,27 @@ public record BalanceInputs(
         return bytes / limits.limited(estimates.throughputTo(to)) <= limits.pauseMillis() / 4e3
                 ? MoveTiming.AT_ONCE
                 : MoveTiming.DEFAULT;
+    }
+
+    /** Returns the latest reported loads of some nodes. */
+    List<NodeLoad> loadsOf(List<String> nodes) {
+        List<MemberTable.Row<NodeReport>> members = rows.get();
+        return nodes.stream()
+                .flatMap(name -> NodeViews.reportOf(name, members).stream())
+                .map(NodeViews::nodeView)
+                .map(NodeViews::loadOf)
+                .toList();
+    }
+
+    /** Returns the motive of a decision. {@code speed} is the measured speed of the process, or 0. */
+    MoveOrder.Motive motiveOf(Decision decision, double demand, double speed) {
+        MoveCause cause = Steering.causeOf(decision);
+        PromisedGain promise = new PromisedGain(
+                decision.paceThere() / decision.paceHere(),
+                speed,
+                loadsOf(List.of(decision.from(), decision.to())),
+                decision.reasons().stream().skip(1).toList());
+        return new MoveOrder.Motive(
+                cause, decision.reason(), cause.isForSpeed() ? decision.paceThere() : 0, demand, Optional.of(promise));
     }
 }

@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.MoveTiming;
 import org.fulcrum.runtime.api.OperatorException;
@@ -50,6 +51,7 @@ public final class JobSteering {
 
     private final BalanceInputs inputs;
     private final Jobs jobs;
+    private final BalanceReview review;
     private final LongSupplier clockMillis;
     private final AtomicBoolean running = new AtomicBoolean();
     private final Map<String, JobActivity> activities = new HashMap<>();
@@ -78,7 +80,8 @@ public final class JobSteering {
     }
 
     /** Creates the steering of a node. */
-    public JobSteering(BalanceInputs inputs, Jobs jobs, LongSupplier clockMillis) {
+    public JobSteering(BalanceInputs inputs, Jobs jobs, BalanceReview review, LongSupplier clockMillis) {
+        this.review = review;
         this.inputs = inputs;
         this.jobs = jobs;
         this.clockMillis = clockMillis;
@@ -160,7 +163,10 @@ public final class JobSteering {
                 ? Optional.empty()
                 : choose(here, parameters, byPermission.getOrDefault(false, List.of()))
                         .map(choice -> recommend(choice, parameters));
-        move.ifPresent(choice -> carryOut(choice.decision, choice.option.view));
+        move.ifPresent(choice -> carryOut(
+                choice.decision,
+                choice.option.view,
+                Objects.requireNonNull(reportsByPid.get(choice.option.job.firstPid))));
     }
 
     /** A job that needs more than one node gains only if its processes spread. */
@@ -230,8 +236,9 @@ public final class JobSteering {
                         .toList());
     }
 
-    private void carryOut(Decision decision, ProcessView job) {
-        String why = Steering.describe(decision);
+    private void carryOut(Decision decision, ProcessView job, HomeReport first) {
+        MoveOrder.Motive motive = inputs.motiveOf(decision, job.cpuDemand(), 0);
+        String why = motive.reason();
         LOG.info(
                 LogEvent.MOVE_DECIDED,
                 "moving job {} to {}: it {}; {}",
@@ -252,6 +259,7 @@ public final class JobSteering {
         } finally {
             if (hasMoved) {
                 inputs.estimates().sent(decision.to(), job);
+                review.jobMoved(job.id(), first, decision.to(), motive);
             } else {
                 inputs.estimates().notSent(job.id());
                 inputs.estimates().addStayReason(job.id(), "its last move has failed");

@@ -2,6 +2,7 @@ package org.fulcrum.runtime.scheduling;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -10,8 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.balancing.PromisedGain;
 import org.fulcrum.runtime.api.mpi.MpiJobId;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
 import org.fulcrum.runtime.api.mpi.RankOwnership;
@@ -46,6 +51,7 @@ public final class MpiBalancing {
     private final BalanceInputs inputs;
     private final RankReporter reporter;
     private final PlanExecution execution;
+    private final BalanceReview review;
     private final Function<Caller, RequestSender> requestsOf;
     private final LongSupplier clockMillis;
     private final LinkSpeeds links = new LinkSpeeds();
@@ -57,8 +63,10 @@ public final class MpiBalancing {
             BalanceInputs inputs,
             Engine engine,
             MoveOrders moves,
+            BalanceReview review,
             Function<Caller, RequestSender> requestsOf,
             LongSupplier clockMillis) {
+        this.review = review;
         this.inputs = inputs;
         this.requestsOf = requestsOf;
         this.clockMillis = clockMillis;
@@ -90,7 +98,7 @@ public final class MpiBalancing {
             plan = nextPlan(job, planner, now);
             answer = planner.ownershipOf(report.samples(), inputs.parameters().get(), now);
         }
-        plan.ifPresent(next -> carryOut(planner, next));
+        plan.ifPresent(next -> carryOut(job, planner, next));
         return answer;
     }
 
@@ -104,14 +112,35 @@ public final class MpiBalancing {
                     "MPI job of {}: {}",
                     job.firstRank(),
                     after.getLast().describe());
+            review.planChecked(job, after.getLast().measuredSpeedup());
         }
         return plan;
     }
 
-    private void carryOut(MpiPlanner planner, MpiPlan plan) {
-        CompletableFuture<?> unusedEnd = execution.start(plan).thenAccept(done -> {
+    private void carryOut(MpiJobId job, MpiPlanner planner, MpiPlan plan) {
+        String reason;
+        MpiJobStatus before;
+        synchronized (planner) {
+            reason = planner.reasonOf(plan);
+            before = planner.status(cluster(), clockMillis.getAsLong());
+        }
+        List<String> nodes = plan.migrations().stream()
+                .flatMap(migration -> Stream.of(migration.rank().node(), migration.to()))
+                .distinct()
+                .limit(PromisedGain.MAX_ITEMS)
+                .toList();
+        PromisedGain promise = new PromisedGain(plan.speedup(), 0, inputs.loadsOf(nodes), before.limits());
+        CompletableFuture<?> unusedEnd = execution.start(plan, reason).thenAccept(done -> {
             synchronized (planner) {
                 planner.planEnded(plan, done, inputs.parameters().get(), clockMillis.getAsLong());
+                if (!done.isEmpty()) {
+                    review.planEnded(
+                            job,
+                            NodeViews.processKey(planner.firstProcess()),
+                            plan,
+                            done,
+                            new MoveOrder.Motive(MoveCause.LOAD, reason, 0, 0, Optional.of(promise)));
+                }
             }
         });
     }
@@ -128,7 +157,8 @@ public final class MpiBalancing {
     }
 
     /** Returns the MPI jobs that have one of these processes as a rank. Asks the node of their planner. */
-    public List<MpiJobStatus> explain(List<ProcessKey> processes, Caller caller) throws OperatorException {
+    public List<MpiJobStatus> explain(NodeRequest.ExplainMpiJobs request, Caller caller) throws OperatorException {
+        List<ProcessKey> processes = request.processes();
         Set<String> names = processes.stream().map(ProcessKey::toString).collect(Collectors.toSet());
         List<MpiJobStatus> jobs = new ArrayList<>();
         for (Map.Entry<MpiJobId, MpiPlanner> entry : planners.entrySet()) {
@@ -137,7 +167,7 @@ public final class MpiBalancing {
             synchronized (planner) {
                 if (planner.hasRank(names)) {
                     caller.requireControlOf("the MPI job of " + job.firstRank(), job.uid());
-                    jobs.add(planner.status(cluster(), clockMillis.getAsLong()));
+                    jobs.add(planner.status(cluster(), names, request.target(), clockMillis.getAsLong()));
                 }
             }
         }
@@ -151,6 +181,22 @@ public final class MpiBalancing {
         List<ProcessKey> ranks = processes.stream()
                 .filter(process -> reporter.plannerOf(process).equals(other))
                 .toList();
-        return Answers.await(requestsOf.apply(caller).send(other, new NodeRequest.ExplainMpiJobs(ranks)));
+        return Answers.await(
+                requestsOf.apply(caller).send(other, new NodeRequest.ExplainMpiJobs(ranks, request.target())));
+    }
+
+    /** Returns the speed that the job of a rank would have if the rank ran on a node, for people. */
+    public Optional<String> predict(ProcessKey process, String node, Caller caller) {
+        try {
+            return explain(new NodeRequest.ExplainMpiJobs(List.of(process), node), caller).stream()
+                    .map(MpiJobStatus::predictedSpeedup)
+                    .filter(speedup -> speedup > 0)
+                    .findFirst()
+                    .map(speedup -> String.format(
+                            Locale.ROOT, "the MPI job is predicted to run at %.2f times its present speed", speedup));
+        } catch (OperatorException failed) {
+            LOG.debug("the planner of {} has not answered", process, failed);
+            return Optional.empty();
+        }
     }
 }

@@ -2,9 +2,11 @@ package org.fulcrum.runtime.scheduling;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.DoubleStream;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.balancing.NodeLoad;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
@@ -141,6 +143,24 @@ public final class NodeViews {
      */
     private static double usefulDemand(double demand, double cpuPercent) {
         return demand < ALWAYS_RUNNABLE && cpuPercent < MIN_CPU_PERCENT ? Math.min(demand, cpuPercent / 100) : demand;
+    }
+
+    /** Returns the work that a process does per second on a node; 0 if the node does not report running the process. */
+    static double speedOf(ProcessKey process, NodeReport host) {
+        DoubleStream percents = process.home().equals(host.name())
+                ? host.homes().stream()
+                        .filter(home ->
+                                home.pid() == process.pid() && home.node().equals(host.name()))
+                        .mapToDouble(HomeReport::cpuPercent)
+                : host.guests().stream()
+                        .filter(guest -> guest.key().equals(process))
+                        .mapToDouble(GuestReport::cpuPercent);
+        double speed = host.reading().speed() > 0 ? host.reading().speed() : 1;
+        return speed * Math.max(0, percents.findFirst().orElse(0)) / 100;
+    }
+
+    static NodeLoad loadOf(NodeView node) {
+        return new NodeLoad(node.name(), node.load(), node.memoryUse());
     }
 
     /** Returns the key of the process with an id from the balance. */

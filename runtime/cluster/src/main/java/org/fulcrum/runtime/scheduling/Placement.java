@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.abi.CpuFeatures;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
@@ -19,10 +20,12 @@ import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.Residency;
+import org.fulcrum.runtime.api.balancing.PromisedGain;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.BestNode;
 import org.fulcrum.runtime.core.balance.KnownNode;
+import org.fulcrum.runtime.core.balance.LoadText;
 import org.fulcrum.runtime.core.balance.NodeView;
 import org.fulcrum.runtime.core.balance.Pace;
 import org.fulcrum.runtime.core.balance.ProcessView;
@@ -233,7 +236,7 @@ public final class Placement implements AutoCloseable {
         String to = choice.node().orElse(inputs.self());
         if (!to.equals(inputs.self())) {
             leaving.add(program.key());
-            startMove(program, process, to, choice.reason(), pace(candidates, to, process));
+            startMove(program, process, to, motive(process, here, candidates, choice));
             return true;
         }
         if (!program.isPostponed()) {
@@ -348,19 +351,28 @@ public final class Placement implements AutoCloseable {
                 .toList();
     }
 
-    private double pace(List<KnownNode> candidates, String to, ProcessView process) {
-        return candidates.stream()
-                .filter(k -> k.node().name().equals(to))
-                .mapToDouble(k -> Pace.afterMove(
-                        k.node(), process, inputs.parameters().get().margin()))
+    private MoveOrder.Motive motive(
+            ProcessView process, NodeView here, List<KnownNode> candidates, BestNode.Choice choice) {
+        NodeView there = candidates.stream()
+                .map(KnownNode::node)
+                .filter(node -> choice.node().equals(Optional.of(node.name())))
                 .findFirst()
-                .orElse(0);
+                .orElseThrow();
+        PromisedGain promise = new PromisedGain(
+                Pace.afterMove(there, process, 0) / Pace.afterMove(here, process, 0),
+                0,
+                Stream.of(here.plus(process), there).map(NodeViews::loadOf).toList(),
+                List.of(choice.reason()));
+        return new MoveOrder.Motive(
+                MoveCause.PLACEMENT,
+                "is placed when it starts: " + LoadText.ofLoad(here.plus(process), List.of(), there),
+                Pace.afterMove(there, process, inputs.parameters().get().margin()),
+                process.cpuDemand(),
+                Optional.of(promise));
     }
 
-    private void startMove(PendingPlacement program, ProcessView process, String to, String reason, double pace) {
-        String why = "is placed when it starts: " + reason;
-        LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}", program.key(), to, why);
-        MoveOrder.Motive motive = new MoveOrder.Motive(MoveCause.PLACEMENT, why, pace, process.cpuDemand());
+    private void startMove(PendingPlacement program, ProcessView process, String to, MoveOrder.Motive motive) {
+        LOG.info(LogEvent.MOVE_DECIDED, "moving {} to {}: it {}", program.key(), to, motive.reason());
         long bytes =
                 ProcFs.privateBytes(program.key().pid()) + inputs.estimates().missingFileBytes(program.key());
         CompletableFuture<?> unusedEnd = sender.send(process, to, motive, inputs.timingFor(bytes, to))

@@ -24,7 +24,7 @@ record PlanExecution(BalanceInputs inputs, MoveOrders moves) {
      * Starts the migrations, and returns those that have succeeded. Each node sends at most as many ranks at once as
      * the policy allows.
      */
-    CompletableFuture<List<MpiPlan.Migration>> start(MpiPlan plan) {
+    CompletableFuture<List<MpiPlan.Migration>> start(MpiPlan plan, String reason) {
         int lanes = inputs.parameters().get().movesInFlight();
         List<MpiPlan.Migration> done = Collections.synchronizedList(new ArrayList<>());
         Map<String, Integer> counts = new HashMap<>();
@@ -36,7 +36,7 @@ record PlanExecution(BalanceInputs inputs, MoveOrders moves) {
                     lane,
                     lastOfLane
                             .getOrDefault(lane, CompletableFuture.completedFuture(null))
-                            .thenCompose(_ -> migrate(migration, plan.reason()))
+                            .thenCompose(_ -> migrate(migration, reason))
                             .handle((result, failed) -> {
                                 if (hasMoved(migration, result, failed)) {
                                     done.add(migration);

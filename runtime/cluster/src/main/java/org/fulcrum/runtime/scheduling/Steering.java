@@ -4,23 +4,25 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveOrder;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
 import org.fulcrum.runtime.cluster.message.NodeReport;
 import org.fulcrum.runtime.core.balance.AdmissionRule;
 import org.fulcrum.runtime.core.balance.Balance;
 import org.fulcrum.runtime.core.balance.Decision;
 import org.fulcrum.runtime.core.balance.KnownNode;
 import org.fulcrum.runtime.core.balance.NodeView;
+import org.fulcrum.runtime.core.balance.Outlook;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.balance.ProcessView;
 import org.fulcrum.runtime.core.balance.SiteRules;
@@ -100,7 +102,7 @@ public final class Steering {
                 || Balance.canSkipDecision(thisNode, maxSpeed(others), guestsCallHome(), current);
         List<Decision> decisions = skipDecision ? List.of() : decide(others, rules, current);
         decisionListener.ifPresent(c -> c.roundEnded(situation(others, rules), decisions));
-        decisions.stream().filter(Decision::automatic).forEach(this::carryOut);
+        decisions.stream().filter(Decision::automatic).forEach(decision -> carryOut(decision, own));
         recommendations = decisions.stream()
                 .filter(d -> !d.automatic())
                 .map(Steering::recommendation)
@@ -180,45 +182,47 @@ public final class Steering {
         };
     }
 
-    private void carryOut(Decision decision) {
+    private void carryOut(Decision decision, NodeReport own) {
         ProcessView process = processes.stream()
                 .filter(p -> p.id().equals(decision.process()))
                 .findFirst()
                 .orElseThrow();
-        MoveCause cause = causeOf(decision);
-        String why = describe(decision);
+        MoveOrder.Motive motive = inputs.motiveOf(
+                decision, process.cpuDemand(), NodeViews.speedOf(NodeViews.processKey(process.id()), own));
         LOG.info(
                 LogEvent.MOVE_DECIDED,
                 "moving {} to {}: it {}; {}",
                 process.id(),
                 decision.to(),
-                why,
+                motive.reason(),
                 decision.reasons());
         leaving.put(decision.process(), process);
-        MoveOrder.Motive motive =
-                new MoveOrder.Motive(cause, why, cause.isForSpeed() ? decision.paceThere() : 0, process.cpuDemand());
         CompletableFuture<?> unusedEnd = sender.send(
                         process, decision.to(), motive, inputs.timingFor(process.bytes(), decision.to()))
                 .whenComplete((result, failed) -> moveEnded(decision, result, failed));
     }
 
     /**
-     * Returns the reason for a move as one line. The text continues a sentence that begins with the name of the
-     * process.
+     * Returns what this node would do next. {@code seesReasonsOf} tests whether the reader may see details of a user.
      */
-    static String describe(Decision d) {
-        String gain = d.gainSeconds() > 0
-                ? String.format(Locale.ROOT, ", saves %.1f s for a move of %.2f s", d.gainSeconds(), d.moveSeconds())
-                : "";
-        return String.format(
-                Locale.ROOT,
-                "%s: pace %.2f -> %.2f, cost %.3g -> %.3g%s",
-                d.cause().phrase(),
-                d.paceHere(),
-                d.paceThere(),
-                d.costHere(),
-                d.costThere(),
-                gain);
+    public synchronized LoadOutlook outlook(IntPredicate seesReasonsOf) {
+        List<MemberTable.Row<NodeReport>> attached =
+                inputs.partnerSites().attached(inputs.rows().get());
+        Situation now =
+                situation(inputs.otherNodes(attached), inputs.partnerSites().rules(attached));
+        Parameters current = inputs.parameters().get();
+        Optional<Decision> next = Outlook.atMemoryThreshold(now, current);
+        String obstacle = !leaving.isEmpty()
+                ? ""
+                : !recommendations.isEmpty()
+                        ? "the policy lets nodes only recommend migrations"
+                        : Outlook.obstacle(
+                                now,
+                                current,
+                                process -> !process.user().isEmpty()
+                                        && seesReasonsOf.test(Integer.parseInt(process.user())));
+        return new LoadOutlook(
+                next.map(Decision::process).orElse(""), next.map(Decision::to).orElse(""), obstacle);
     }
 
     private synchronized void moveEnded(Decision decision, @Nullable MoveResult result, @Nullable Throwable failed) {

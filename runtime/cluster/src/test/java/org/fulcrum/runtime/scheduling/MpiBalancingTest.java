@@ -25,6 +25,8 @@ import org.fulcrum.runtime.api.request.RequestSender;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.HomeReport;
 import org.fulcrum.runtime.cluster.message.NodeReport;
+import org.fulcrum.runtime.core.balance.Aggressiveness;
+import org.fulcrum.runtime.core.balance.Automation;
 import org.fulcrum.runtime.core.balance.Parameters;
 import org.fulcrum.runtime.core.gossip.MemberTable;
 import org.fulcrum.runtime.mailbox.RankReading;
@@ -45,18 +47,21 @@ class MpiBalancingTest {
     private long nowMillis;
     private List<MemberTable.Row<NodeReport>> rows = List.of();
     private int mailboxUid = UID;
+    private Parameters parameters = Parameters.DEFAULT;
     private boolean plannerIsTooOld;
     private ProcessTerms terms = ProcessTerms.DEFAULT;
     private final PeerEstimates estimates = new PeerEstimates(() -> nowMillis);
+    private final BalanceInputs inputs = new BalanceInputs(
+            "n1",
+            () -> rows,
+            () -> parameters,
+            new PartnerSites("a", List.of(), false, () -> PartnerSites.Orders.NONE),
+            estimates);
     private final MpiBalancing balancing = new MpiBalancing(
-            new BalanceInputs(
-                    "n1",
-                    () -> rows,
-                    () -> Parameters.DEFAULT,
-                    new PartnerSites("a", List.of(), false, () -> PartnerSites.Orders.NONE),
-                    estimates),
+            inputs,
             engine,
             new EndlessMoves(),
+            new BalanceReview(inputs, new RecordedLedger(), () -> nowMillis),
             _ -> new LocalRequests(),
             () -> nowMillis);
 
@@ -124,20 +129,34 @@ class MpiBalancingTest {
     }
 
     @Test
+    void plannerOwnsTheRanksAsSoonAsLoadBalancingIsSwitchedOn() {
+        parameters = Parameters.of(Automation.MANUAL, Aggressiveness.BALANCED);
+        run(5);
+        assertFalse(isPlanned());
+
+        parameters = Parameters.DEFAULT;
+        balancing.update(rows.getFirst().report());
+
+        assertTrue(isPlanned());
+    }
+
+    @Test
     void ranksWithoutLoadBalancingStayAndOnlyTheirUserSeesWhy() throws OperatorException {
         terms = new ProcessTerms(ProcessTerms.Kind.NORMAL, false);
         run(20);
         assertEquals(List.of(), orders);
 
         MpiJobStatus job = balancing
-                .explain(RANKS, new Caller("ada", Role.OWNER, "n1", UID))
+                .explain(new NodeRequest.ExplainMpiJobs(RANKS, ""), new Caller("ada", Role.OWNER, "n1", UID))
                 .getFirst();
         assertEquals(0.4, job.ranks().getFirst().times().computing(), 1e-9);
         assertTrue(job.decision().contains("--no-auto"), job::decision);
         Caller other = new Caller("bob", Role.OWNER, "n1", UID + 1);
         assertEquals(
                 "not-yours",
-                assertThrows(OperatorException.class, () -> balancing.explain(RANKS, other))
+                assertThrows(
+                                OperatorException.class,
+                                () -> balancing.explain(new NodeRequest.ExplainMpiJobs(RANKS, ""), other))
                         .code());
     }
 

@@ -228,7 +228,7 @@ class PlacementTest {
         });
         assertEquals(key, orders.getFirst().process());
         MoveOrder.Motive motive = orders.getFirst().order().motive().orElseThrow();
-        assertTrue(motive.reason().startsWith("is placed when it starts: n2"), motive::reason);
+        assertTrue(motive.reason().matches("is placed when it starts: n1 had .*, and n2 was idle"), motive::reason);
         assertTrue(motive.expectedPace() > 0.9, motive::toString);
     }
 

@@ -22,6 +22,7 @@ import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Recommendation;
 import org.fulcrum.runtime.api.Residency;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
 import org.fulcrum.runtime.cluster.codec.Reports;
 import org.fulcrum.runtime.cluster.message.GuestReport;
 import org.fulcrum.runtime.cluster.message.HomeReport;
@@ -145,10 +146,32 @@ class SteeringTest {
         assertEquals(2, orders.size(), "two of four fit on two cores");
         assertTrue(orders.stream().noneMatch(o -> o.to().equals("n1")));
         MoveOrder.Motive motive = orders.getFirst().order().motive().orElseThrow();
-        assertTrue(motive.reason().startsWith("leaves a crowded node: pace 0.5"), motive::reason);
+        assertEquals(
+                "leaves a crowded node: n1 had 4 busy programs on 2 CPUs, and "
+                        + orders.getFirst().to() + " was idle",
+                motive.reason());
+        assertEquals(1.85, motive.promise().orElseThrow().speedup(), 0.1);
         assertTrue(motive.expectedPace() > 0.9, motive::toString);
         steering.runRound(crowded(NodeAvailability.OPEN));
         assertEquals(2, orders.size(), "moves in progress are counted");
+    }
+
+    @Test
+    void outlookSaysWhyNothingMovesAndWhichProcessWouldLeaveForMemory() {
+        setReport(report("n2", 4, NodeAvailability.OPEN, List.of(), List.of()));
+        runTwoRounds(crowded(NodeAvailability.OPEN));
+        assertEquals("no other node has idle CPUs", steering.outlook(_ -> true).obstacle());
+
+        setIdleReports("n2");
+        runTwoRounds(report("n1", 4, NodeAvailability.OPEN, List.of(), List.of()));
+        assertEquals(
+                "Fulcrum does not manage the busy programs",
+                steering.outlook(_ -> true).obstacle());
+
+        runTwoRounds(crowdedBy(home(11), home(12, new ProcessTerms(ProcessTerms.Kind.NORMAL, false))));
+        LoadOutlook outlook = steering.outlook(_ -> true);
+        assertEquals(List.of("n1:11", "n2"), List.of(outlook.nextToLeave(), outlook.target()));
+        assertEquals(List.of(), orders);
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.connection.Connection;
 import org.fulcrum.runtime.api.connection.ConnectionSettings;
@@ -38,13 +39,14 @@ import org.fulcrum.runtime.security.SecuritySettings;
  */
 public final class EmbeddedRuntime implements Connector {
     private static final long SEED_TIMEOUT_MILLIS = 10_000;
+    private static final long REPORT_TIMEOUT_MILLIS = 300_000;
     private static final long POLL_MILLIS = 50;
 
     /** Creates the runtime. The service loader calls this constructor. */
     public EmbeddedRuntime() {}
 
     @Override
-    public Connection connect(ConnectionSettings settings) throws OperatorException {
+    public Connection connect(ConnectionSettings settings, Consumer<String> progress) throws OperatorException {
         List<Seed> seeds = seeds(settings);
         try {
             String address =
@@ -59,7 +61,7 @@ public final class EmbeddedRuntime implements Connector {
                     Optional.empty(),
                     true,
                     Optional.empty());
-            return join(group);
+            return join(group, progress);
         } catch (IOException failed) {
             throw new OperatorException("cannot-bind", String.valueOf(failed.getMessage()));
         }
@@ -94,7 +96,8 @@ public final class EmbeddedRuntime implements Connector {
         }
     }
 
-    private static Connection join(GroupSettings group) throws IOException, OperatorException {
+    private static Connection join(GroupSettings group, Consumer<String> progress)
+            throws IOException, OperatorException {
         long incarnation = System.currentTimeMillis();
         PolicyKeeper policy = new PolicyKeeper(group.name(), Optional.empty(), Policy.NONE);
         PartnerSites partnerSites = new PartnerSites(group.cluster(), List.of(), false, policy::siteOrders);
@@ -102,12 +105,15 @@ public final class EmbeddedRuntime implements Connector {
         Membership membership =
                 Membership.join(group, incarnation, state -> AccessControl.CONSOLE, policy, partnerSites);
         membership.startHeartbeat(new ObserverReport(group.name(), group.cluster(), incarnation), report -> {});
-        if (!awaitOtherMember(membership)) {
+        if (!awaitOtherMember(membership, progress)) {
+            boolean hasJoined = membership.controlPlane().groupSize() > 1;
             membership.close();
             throw new OperatorException(
                     "no-seed",
-                    "none of the seeds answered within " + SEED_TIMEOUT_MILLIS / 1000 + " s: " + group.seeds()
-                            + "; is `fulcrum node` running there, and does it accept the key of this console?");
+                    hasJoined
+                            ? "the console has joined, but no node has sent its report"
+                            : "none of the seeds answered within " + SEED_TIMEOUT_MILLIS / 1000 + " s: " + group.seeds()
+                                    + "; is `fulcrum node` running there, and does it accept the key of this console?");
         }
         ClusterOperator.MemberParts member = new ClusterOperator.MemberParts(
                 group.name(), membership, Optional.empty(), new PolledLosses(membership));
@@ -117,10 +123,17 @@ public final class EmbeddedRuntime implements Connector {
     }
 
     /** The timeout begins here, because a busy machine needs several seconds to start the console's own member. */
-    private static boolean awaitOtherMember(Membership membership) {
-        long deadline = System.nanoTime() + SEED_TIMEOUT_MILLIS * 1_000_000;
+    private static boolean awaitOtherMember(Membership membership, Consumer<String> progress) {
+        long startNanos = System.nanoTime();
+        boolean hasJoined = false;
         while (membership.clusterState().rows().size() < 2) {
-            if (System.nanoTime() - deadline > 0) {
+            int others = membership.controlPlane().groupSize() - 1;
+            if (others > 0 && !hasJoined) {
+                hasJoined = true;
+                progress.accept("Joined the cluster. Waiting for the first report of a node…");
+            }
+            if ((System.nanoTime() - startNanos) / 1_000_000
+                    > (others > 0 ? REPORT_TIMEOUT_MILLIS : SEED_TIMEOUT_MILLIS)) {
                 return false;
             }
             try {

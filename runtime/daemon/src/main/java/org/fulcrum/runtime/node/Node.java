@@ -50,6 +50,7 @@ import org.fulcrum.runtime.reboot.NodeReboots;
 import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
+import org.fulcrum.runtime.scheduling.BalanceReview;
 import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.FileSurvey;
 import org.fulcrum.runtime.scheduling.HomeReturns;
@@ -195,7 +196,8 @@ public final class Node implements AutoCloseable {
                     this::snapshotForMetrics,
                     credentials,
                     working.map(w -> w.shared().engine()),
-                    working.map(w -> w.shared().jobs()))::close;
+                    working.map(w -> w.shared().jobs()),
+                    working.map(w -> w.archive().balancing()))::close;
         } catch (IOException failed) {
             LOG.error(
                     LogEvent.METRICS_FAILED,
@@ -253,7 +255,13 @@ public final class Node implements AutoCloseable {
                     membership.partnerSites(),
                     peerEstimates);
             Steering steering = new Steering(inputs, sender, Node::nowMillis, decisionLog.map(h -> h));
-            MpiBalancing mpi = new MpiBalancing(inputs, engine, moves, requests::senderOf, Node::nowMillis);
+            NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation, config.timeouts());
+            BalanceReview review = new BalanceReview(inputs, archive.balancing(), Node::nowMillis);
+            engine.onEndedMove(move -> {
+                archive.moveEnded(move);
+                review.moveEnded(move);
+            });
+            MpiBalancing mpi = new MpiBalancing(inputs, engine, moves, review, requests::senderOf, Node::nowMillis);
             SiteDetachment siteDetachment = new SiteDetachment(inputs, moves, Node::nowMillis);
             NodeDrain nodeDrain = new NodeDrain(
                     inputs, engine, sender, new AvailabilityFile(config.stateDirectory()), membership::reportUrgently);
@@ -274,9 +282,8 @@ public final class Node implements AutoCloseable {
                     forbiddenNodes,
                     slurm,
                     mpi,
+                    steering,
                     membership::reportNow);
-            NodeArchive archive = new NodeArchive(membership, config.stateDirectory(), incarnation, config.timeouts());
-            engine.onEndedMove(archive::moveEnded);
             InetSocketAddress streamPort = new InetSocketAddress(
                     config.bindAddress(), opened.streamPort().port());
             NodeReboots reboots = new NodeReboots(membership, liveConfig, nodeDrain, slurm.watch(), archive);
@@ -296,7 +303,7 @@ public final class Node implements AutoCloseable {
                             ConfiguredStore.of(config),
                             reboots),
                     liveConfig);
-            JobSteering jobSteering = new JobSteering(inputs, jobs.forBalance(), Node::nowMillis);
+            JobSteering jobSteering = new JobSteering(inputs, jobs.forBalance(), review, Node::nowMillis);
             RequestServer requestServer = requests.answerWith(
                     homeRequests,
                     new PolicyCommands(membership),
@@ -330,6 +337,7 @@ public final class Node implements AutoCloseable {
                         siteDetachment.orderMovesHome(report);
                         fileSurvey.update(report);
                         scriptWatch.update(report);
+                        review.update(report);
                         mpi.update(report);
                         steering.runRound(report);
                         jobSteering.update(report);

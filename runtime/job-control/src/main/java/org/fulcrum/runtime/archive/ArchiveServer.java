@@ -6,10 +6,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
 import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
 import org.fulcrum.runtime.cluster.message.ControlMessage;
 import org.fulcrum.runtime.cluster.message.Envelope;
+import org.fulcrum.runtime.job.Part;
 import org.fulcrum.runtime.member.membership.Visibility;
 import org.fulcrum.runtime.security.Caller;
 
@@ -102,6 +104,12 @@ final class ArchiveServer implements ArchiveRequests {
         }
         return new ControlMessage.ArchiveAnswer(
                 id, lastTransfer, transfer.packed.substring(offset, offset + PAGE_CHARS));
+    }
+
+    @Override
+    public BalancingHistory balancing(Caller caller) {
+        return BalancingLog.visiblePart(
+                archive.balancing().history(System.currentTimeMillis()), new Visibility(caller, true));
     }
 
     @Override

@@ -44,13 +44,22 @@ public final class NodeArchive implements AutoCloseable {
     private static final int EVENTS_PER_MESSAGE = 16;
     private static final int LOSSES_PER_GOSSIP = 8;
     private static final int ORDERS_PER_TICK = 16;
+
+    /** Each node sends its gains so seldom that an archivist gets at most this many messages per tick. */
+    private static final int GAINS_PER_TICK = 10;
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The content of {@link ControlMessage.ArchiveNews}. */
+    /** The content of {@link ControlMessage.ArchiveNews}. Release 0.4 ignores {@code balancing}. */
     record News(
             List<StoredEvent> events,
             List<Loss> losses,
-            @Nullable Roster roster) {
+            @Nullable Roster roster,
+            @Nullable String balancing) {
+        News(List<StoredEvent> events, List<Loss> losses, @Nullable Roster roster) {
+            this(events, losses, roster, null);
+        }
+
         News {
             events = List.copyOf(events);
             losses = List.copyOf(losses);
@@ -62,6 +71,7 @@ public final class NodeArchive implements AutoCloseable {
     private final LossTable losses;
     private final SampleLog samples;
     private final SnapshotLog snapshots;
+    private final BalancingLog balancing;
     private final Rosters rosters = new Rosters();
     private final OwnRoster ownRoster;
     private final OwnEvents ownEvents;
@@ -92,6 +102,8 @@ public final class NodeArchive implements AutoCloseable {
         losses = new LossTable(stateDirectory);
         samples = new SampleLog(stateDirectory);
         snapshots = new SnapshotLog(stateDirectory);
+        balancing = new BalancingLog(stateDirectory);
+        submit(balancing::load);
         ownRoster = new OwnRoster(membership.name(), NodeArchive::monotonicMillis);
         ownEvents = new OwnEvents(membership.name(), incarnation, ownRoster, this::addOwn);
         deathWatch = new DeathWatch(membership.clusterState()::hasLeft, monotonicMillis());
@@ -116,6 +128,11 @@ public final class NodeArchive implements AutoCloseable {
     /** Returns the losses that this node knows. */
     public LossSource losses() {
         return losses;
+    }
+
+    /** Returns the log of this node's gains and decisions. */
+    public BalancingLog balancing() {
+        return balancing;
     }
 
     EventLog events() {
@@ -278,6 +295,7 @@ public final class NodeArchive implements AutoCloseable {
     private void receive(News news) {
         news.events.forEach(this::store);
         Optional.ofNullable(news.roster).ifPresent(rosters::add);
+        Optional.ofNullable(news.balancing).ifPresent(json -> balancing.receive(json, System.currentTimeMillis()));
         for (Loss loss : news.losses) {
             if (losses.merge(loss)) {
                 membership.clusterState().markChanged();
@@ -295,6 +313,8 @@ public final class NodeArchive implements AutoCloseable {
             deathWatch.clear();
         }
         sendEvents(site);
+        sendBalancing(site, ticks % Math.ceilDiv(site.members().size() + 1, GAINS_PER_TICK) == 0, now);
+        balancing.save(false, now);
         if (ticks % TICKS_PER_GOSSIP == 0) {
             gossipLosses(site);
         }
@@ -303,6 +323,7 @@ public final class NodeArchive implements AutoCloseable {
             events.removeOld(now);
             samples.removeOld(now);
             snapshots.removeOld(now);
+            balancing.removeOld(now);
         }
     }
 
@@ -359,6 +380,13 @@ public final class NodeArchive implements AutoCloseable {
                     .forEach(batch -> send(site.archivists(), batch, List.of()));
             unsent.clear();
         }
+    }
+
+    private void sendBalancing(SiteView site, boolean withAmounts, long now) {
+        balancing.takeNews(withAmounts, now).ifPresent(json -> {
+            balancing.receive(json, now);
+            sendPacked(site.archivists(), PackedJson.pack(new News(List.of(), List.of(), null, json)));
+        });
     }
 
     /** Leaves out the later jobs if the roster does not fit into one message. */
@@ -431,6 +459,8 @@ public final class NodeArchive implements AutoCloseable {
             stopped = true;
             eventWait.expire();
             ownEvents.nodeChanged("has stopped", System.currentTimeMillis());
+            sendBalancing(SiteView.of(membership), true, System.currentTimeMillis());
+            balancing.save(true, System.currentTimeMillis());
             losses.save();
         });
         try {

@@ -20,6 +20,7 @@ import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PastCluster;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
 import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.cluster.message.ArchiveRequests;
@@ -96,6 +97,24 @@ public final class SiteArchive {
                         .toList());
     }
 
+    /** Answers {@link Archive#balancing}. */
+    public CompletableFuture<BalancingHistory> balancing() {
+        return async(site -> visiblePart(answersOf(
+                        recentArchivists(site),
+                        node -> membership
+                                .controlPlane()
+                                .requests()
+                                .send(node, new NodeRequest.ReadBalancing(), view.reader()))
+                .values()
+                .stream()
+                .reduce(BalancingHistory.NONE, BalancingHistory::join)));
+    }
+
+    /** Returns the part of a history that the reader may see. */
+    public BalancingHistory visiblePart(BalancingHistory history) {
+        return BalancingLog.visiblePart(history, view);
+    }
+
     /** Answers {@link Archive#pastAt}. */
     public CompletableFuture<PastCluster> pastAt(Instant time) {
         return storedAt(time).thenApply(stored -> {
@@ -162,10 +181,15 @@ public final class SiteArchive {
         return time.isBefore(Instant.EPOCH) ? 0 : (time.isAfter(now) ? now : time).toEpochMilli();
     }
 
-    /** Returns the answers by node, in the order of the nodes. Fails only if no node answers. */
     private <T> Map<String, T> askAll(List<String> nodes, Query query, Class<T> type) throws OperatorException {
+        return answersOf(nodes, node -> Answers.onNewThread(() -> ask(node, query, type)));
+    }
+
+    /** Returns the answers by node, in the order of the nodes. Fails only if no node answers. */
+    private static <T> Map<String, T> answersOf(List<String> nodes, Function<String, CompletableFuture<T>> question)
+            throws OperatorException {
         Map<String, CompletableFuture<T>> pending = new LinkedHashMap<>();
-        nodes.forEach(node -> pending.put(node, Answers.onNewThread(() -> ask(node, query, type))));
+        nodes.forEach(node -> pending.put(node, question.apply(node)));
         Map<String, T> answers = new LinkedHashMap<>();
         OperatorException failure = noNode();
         for (Map.Entry<String, CompletableFuture<T>> entry : pending.entrySet()) {

@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjDoubleConsumer;
 import java.util.stream.Collectors;
 import org.fulcrum.runtime.api.ClusterEvent;
+import org.fulcrum.runtime.api.MoveCause;
+import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.Reason;
+import org.fulcrum.runtime.api.balancing.Gain;
 import org.fulcrum.runtime.api.compat.ReasonMarks;
 import org.fulcrum.runtime.archive.JobEvent;
 import org.fulcrum.runtime.job.Job;
@@ -30,14 +34,28 @@ public final class JobEvents {
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Consumer<JobEvent> archive;
+    private final ObjDoubleConsumer<Gain> gains;
     private final Map<String, Long> movesByOutcome = new HashMap<>();
     private final Map<String, Long> failedAtNanos = new HashMap<>();
     private final Map<String, Long> hibernationsByOutcome = new HashMap<>();
     private final Map<String, Long> resumesByOutcome = new HashMap<>();
     private long losses;
 
-    JobEvents(Consumer<JobEvent> archive) {
+    JobEvents(Consumer<JobEvent> archive, ObjDoubleConsumer<Gain> gains) {
         this.archive = archive;
+        this.gains = gains;
+    }
+
+    ObjDoubleConsumer<Gain> gains() {
+        return gains;
+    }
+
+    /** Counts the time for which a migration, a hibernation, a resume or a checkpoint has paused a job. */
+    void countPause(MoveResult result) {
+        if (result instanceof MoveResult.Moved(MoveCost cost, var _)) {
+            boolean hasStorage = cost.from().equals(Job.STORAGE) || cost.to().equals(Job.STORAGE);
+            gains.accept(Gain.PAUSES, (hasStorage ? cost.totalMillis() : cost.frozenMillis()) / 1e3);
+        }
     }
 
     static String outcome(MoveResult result) {
@@ -54,13 +72,23 @@ public final class JobEvents {
         JobMover.Order order = end.order();
         boolean isHibernation = order.to().equals(Job.STORAGE);
         (isHibernation ? hibernationsByOutcome : movesByOutcome).merge(end.outcome(), 1L, Long::sum);
+        end.result().ifPresent(this::countPause);
+        MoveCause cause = order.options().cause();
+        if (end.outcome().equals("moved")
+                && order.job().position() == 0
+                && (cause == MoveCause.TIMEOUT || cause == MoveCause.OVERDUE)) {
+            gains.accept(Gain.TIME_LIMITS, 1);
+        }
         ClusterEvent.Result result = switch (end.outcome()) {
             case "moved" -> ClusterEvent.Result.DONE;
             case "refused" -> ClusterEvent.Result.REFUSED;
             case "lost" -> ClusterEvent.Result.LOST;
             default -> ClusterEvent.Result.FAILED;
         };
-        List<String> warnings = end.warnings().stream().map(Reason::text).toList();
+        List<String> warnings = end.result().stream()
+                .flatMap(known -> known.warnings().stream())
+                .map(Reason::text)
+                .toList();
         long now = System.nanoTime();
         failedAtNanos.values().removeIf(at -> now - at > REPEAT_NANOS);
         if (result == ClusterEvent.Result.DONE) {
@@ -98,6 +126,10 @@ public final class JobEvents {
     /** Records the end of a resume on this node. {@code askedBy} is empty if the job has waited for room. */
     synchronized void resumeEnded(Job job, String node, MoveResult result, String askedBy) {
         resumesByOutcome.merge(outcome(result), 1L, Long::sum);
+        countPause(result);
+        if (job.position() == 0 && result.warnings().stream().anyMatch(Obstacle.RESTART::causes)) {
+            gains.accept(Gain.CRASH_RESTARTS, 1);
+        }
         List<String> warnings = result.warnings().stream().map(Reason::text).toList();
         String text = result.succeeded() ? result.describe() : "stays stored; " + result.describe();
         long now = System.nanoTime();

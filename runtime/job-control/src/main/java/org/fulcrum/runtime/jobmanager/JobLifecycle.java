@@ -70,7 +70,7 @@ record JobLifecycle(
                 mover,
                 new JobDrain(mover, parts.drainedBy),
                 slurm,
-                new RoomMaker(ports, slurmPorts, parts.awaitsReboot),
+                new RoomMaker(ports, slurmPorts, parts.awaitsReboot, parts.events.gains()),
                 new StoredJobs(ports, images, parts.userNames, slurm.stored()),
                 storeWatch,
                 starts,

@@ -63,7 +63,7 @@ record JobMover(
     }
 
     /** The end of an order. {@code outcome} is one of {@link JobEvents#OUTCOMES}. */
-    record EndedOrder(Order order, String target, String outcome, String text, List<Reason> warnings) {}
+    record EndedOrder(Order order, String target, String outcome, String text, Optional<MoveResult> result) {}
 
     /** The verdict for a target; the target is empty if there is none. */
     record Preview(String target, Verdict verdict) {}
@@ -148,7 +148,7 @@ record JobMover(
                         tried.isEmpty() ? order.to : tried.getLast(),
                         JobEvents.outcome(result),
                         result.describe(),
-                        result.warnings()));
+                        Optional.of(result)));
             }
             return result;
         } catch (OperatorException failed) {
@@ -157,7 +157,7 @@ record JobMover(
                     tried.isEmpty() ? order.to : tried.getLast(),
                     failed.code().equals("in-doubt") ? "in_doubt" : "refused",
                     Failures.describe(failed),
-                    List.of()));
+                    Optional.empty()));
             throw failed;
         } finally {
             ports.controller().release(order.job.id(), JobOperation.ORDER);

@@ -112,6 +112,7 @@ record JobRequests(
                 JobJson.text(StoreReport.of(self, parts.store(), parts.moves(), r.reseals()));
             case JobRequest.HandOver r -> slurm.handOver(r, caller.node());
             case JobRequest.StoreParts r -> slurm.storeParts(r);
+            case JobRequest.ShowScheduleSettings _ -> rooms.settings();
             case JobRequest.ListRooms r -> viewOf(caller).isViewer() ? rooms.decisions(r, caller) : List.of();
             case JobRequest.MakeRoom r -> rooms.apply(r, caller);
             case JobRequest.MoveForRoom r -> new RoomMoves(orders.mover(), this::isAutomatic).move(r, caller);

@@ -99,7 +99,7 @@ public final class NodeJobs implements JobHome, AutoCloseable {
         this.parts = parts;
         self = parts.membership.name();
         site = new SiteJobs(parts.membership);
-        events = new JobEvents(parts.archive::jobChanged);
+        events = new JobEvents(parts.archive::jobChanged, parts.archive.balancing()::add);
         registry = new JobRegistry(
                 config.current().stateDirectory(),
                 parts.moves,

@@ -87,6 +87,7 @@ public final class ProtectedJobs {
     /** The next poll of the guard comes too late to keep the rule from starting another checkpoint. */
     private MoveResult write(Job job) {
         MoveResult result = attempt(job);
+        events.countPause(result);
         if (result.succeeded()) {
             ports.controller()
                     .observe(

@@ -148,7 +148,9 @@ class JobDrainTest {
 
         assertEquals(List.of(), registry.running());
         assertEquals(List.of("job " + id + ": /tmp/old stays behind"), drain.warnings());
-        assertEquals(List.of(moves.refusalByNode.get("n2")), ended.getFirst().warnings());
+        assertEquals(
+                List.of(moves.refusalByNode.get("n2")),
+                ended.getFirst().result().orElseThrow().warnings());
     }
 
     @Test

@@ -44,7 +44,7 @@ public final class LifecycleUnderTest {
                 ports,
                 slurm,
                 new JobLifecycle.Parts(
-                        new JobEvents(_ -> {}),
+                        new JobEvents(_ -> {}, (_, _) -> {}),
                         new UnguardedJobs(unguarded),
                         transfers,
                         fencing::tend,

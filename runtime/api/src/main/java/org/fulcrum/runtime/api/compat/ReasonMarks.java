@@ -16,6 +16,9 @@ public final class ReasonMarks {
      */
     public static final String SUPERSEDED = "another node leads it now";
 
+    /** The start of the reason of a guest that gives way to programs with a higher priority. */
+    public static final String OF_PRIORITY = "makes room for processes with a higher priority";
+
     private static final String PERSON = " on the order of ";
     private static final String JOB = "begins job ";
     private static final String JOB_END = ", which gets a new home";

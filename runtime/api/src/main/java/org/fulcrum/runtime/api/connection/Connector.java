@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.api.connection;
 
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import org.fulcrum.runtime.api.OperatorException;
 
 /**
@@ -10,13 +11,20 @@ import org.fulcrum.runtime.api.OperatorException;
  */
 public interface Connector {
     /**
-     * Joins the cluster. Blocks until another member has sent its first report, at most 10 s.
+     * Joins the cluster. Blocks until another member has sent its first report: at most 10 s, or 5 min if the console
+     * has reached a member.
      *
+     * @param progress receives what the console is waiting for, as a text for people
      * @throws OperatorException {@code no-seed} if no seed answered in time. {@code cannot-bind} if the address or port
      *     cannot be used. {@code bad-seed} if a seed is not written as host or host[port]. {@code bad-key} if the key
      *     is missing or unusable
      */
-    Connection connect(ConnectionSettings settings) throws OperatorException;
+    Connection connect(ConnectionSettings settings, Consumer<String> progress) throws OperatorException;
+
+    /** Joins the cluster without reporting the progress. */
+    default Connection connect(ConnectionSettings settings) throws OperatorException {
+        return connect(settings, _ -> {});
+    }
 
     /**
      * Connects to the local socket of a node through ssh, without joining. Blocks during the login, at most 2 min.

@@ -9,14 +9,31 @@ import java.util.Locale;
  * @param size number of ranks
  * @param limits what limits the job, as sentences for people; empty until all ranks are measured
  * @param decision why the planner migrates ranks or not, as a sentence for people
- * @param ranks the at most {@value #MAX_ROWS} ranks that wait least, the slowest first
+ * @param ranks all ranks, the slowest first, which is the one that waits least
  * @param nodes the at most {@value #MAX_ROWS} nodes that need the most time, the slowest first
  * @param plans the latest plans that were carried out, the oldest first
+ * @param links the at most {@value #MAX_ROWS} pairs of nodes with the most traffic, the busiest first
+ * @param predictedSpeedup the factor for the job's speed if some ranks ran on the node in question; 0 if unknown
  */
 public record MpiJobStatus(
-        int size, List<String> limits, String decision, List<Rank> ranks, List<NodeUse> nodes, List<Outcome> plans) {
-    /** Max number of ranks, and of nodes. */
+        int size,
+        List<String> limits,
+        String decision,
+        List<Rank> ranks,
+        List<NodeUse> nodes,
+        List<Outcome> plans,
+        List<Link> links,
+        double predictedSpeedup) {
+    /** Max number of nodes, and of links. */
     public static final int MAX_ROWS = 64;
+
+    /** Creates the status of a job that is not measured yet. */
+    public MpiJobStatus(int size, String decision, List<Outcome> plans) {
+        this(size, List.of(), decision, List.of(), List.of(), plans, List.of(), 0);
+    }
+
+    /** The traffic between the ranks on two nodes, in both directions together. */
+    public record Link(String first, String second, double bytesPerSecond) {}
 
     /** The times of one rank. */
     public record Rank(int rank, String process, String node, RankTimes times) {}

@@ -9,6 +9,7 @@ import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PastCluster;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
 import org.fulcrum.runtime.api.request.Query;
 import org.fulcrum.runtime.api.request.RequestSender;
 
@@ -37,6 +38,11 @@ public interface Archive extends RequestSender {
     /** Returns the totals of the last hour, oldest first. */
     default CompletableFuture<List<ClusterSample>> clusterSamples() {
         return sendToSite(new Query.ClusterSamples());
+    }
+
+    /** Returns the latest decisions of load balancing, and the gains of the last week. */
+    default CompletableFuture<BalancingHistory> balancing() {
+        return sendToSite(new Query.Balancing());
     }
 
     /** Returns the nodes, programs and jobs as they were at a time, or shortly before. */

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.api.request;
 
 import java.util.List;
+import java.util.Map;
 import org.fulcrum.runtime.api.Destination;
 import org.fulcrum.runtime.api.MoveCause;
 import org.fulcrum.runtime.api.MoveResult;
@@ -70,6 +71,9 @@ public sealed interface JobRequest<R> extends NodeRequest<R>
 
     /** Lists the plans that make room for waiting Slurm jobs. With {@code asksPlanner}, any node can answer. */
     record ListRooms(boolean asksPlanner) implements OfNode<List<RoomDecision>> {}
+
+    /** Returns the node's settings for time limits and defragmentation, by their keys. */
+    record ShowScheduleSettings() implements OfNode<Map<String, String>> {}
 
     /** Carries out the recommended plan for a waiting Slurm job. */
     record MakeRoom(String job, boolean asksPlanner) implements OfNode<RoomDecision>, SlowRequest {}

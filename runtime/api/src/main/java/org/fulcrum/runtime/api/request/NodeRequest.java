@@ -7,6 +7,8 @@ import org.fulcrum.runtime.api.NodeAvailability;
 import org.fulcrum.runtime.api.NodeLoss;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
 import org.fulcrum.runtime.api.mpi.MpiJobId;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
 import org.fulcrum.runtime.api.mpi.RankOwnership;
@@ -23,10 +25,12 @@ public sealed interface NodeRequest<R> extends Request<R>
                 ProcessRequest,
                 NodeRequest.ChangeAvailability,
                 NodeRequest.DismissLoss,
+                NodeRequest.ExplainLoad,
                 NodeRequest.ExplainMpiJobs,
                 NodeRequest.ListPartners,
                 NodeRequest.PlanDrain,
                 NodeRequest.PlanForbid,
+                NodeRequest.ReadBalancing,
                 NodeRequest.ReportRanks,
                 NodeRequest.ShowAccess,
                 NodeRequest.ShowKeys {
@@ -51,8 +55,18 @@ public sealed interface NodeRequest<R> extends Request<R>
     /** Gives measurements to the planner of an MPI job. */
     record ReportRanks(MpiJobId job, List<RankSample> samples) implements NodeRequest<RankOwnership> {}
 
-    /** Returns the MPI jobs that have one of these processes as a rank. The processes must run on the node. */
-    record ExplainMpiJobs(List<ProcessKey> processes) implements NodeRequest<List<MpiJobStatus>> {}
+    /**
+     * Returns the MPI jobs that have one of these processes as a rank. The processes must run on the node.
+     *
+     * @param target the node for which each job predicts its speed with these ranks; may be empty
+     */
+    record ExplainMpiJobs(List<ProcessKey> processes, String target) implements NodeRequest<List<MpiJobStatus>> {}
+
+    /** Returns what load balancing would do next on the node. */
+    record ExplainLoad() implements NodeRequest<LoadOutlook> {}
+
+    /** Returns the node's copy of the history of load balancing. */
+    record ReadBalancing() implements NodeRequest<BalancingHistory> {}
 
     /** Removes the death of a node from all snapshots. Between members, the answer is the stored loss. */
     record DismissLoss(String node) implements NodeRequest<NodeLoss> {}

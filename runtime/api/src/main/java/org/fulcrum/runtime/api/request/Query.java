@@ -7,6 +7,7 @@ import org.fulcrum.runtime.api.EventList;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.PastCluster;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
 import org.fulcrum.runtime.api.job.SwitchOffPlan;
 import org.fulcrum.runtime.api.job.SwitchOffState;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
@@ -26,6 +27,9 @@ public sealed interface Query<R> extends Request<R> {
 
     /** Returns the totals of the last hour. */
     record ClusterSamples() implements Query<List<ClusterSample>> {}
+
+    /** Returns the latest decisions of load balancing, and the gains of the last week. */
+    record Balancing() implements Query<BalancingHistory> {}
 
     /** Returns the cluster at an earlier time. */
     record PastAt(Instant time) implements Query<PastCluster> {}

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.cluster.message;
 
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
 import org.fulcrum.runtime.security.Caller;
 
 /** Answers questions about the past, and records orders. The methods run on virtual threads and may block. */
@@ -17,6 +18,9 @@ public interface ArchiveRequests {
 
     /** Returns one page of what a caller may see. */
     ControlMessage.ArchiveAnswer read(ControlMessage.ArchiveQuestion question, Caller caller) throws OperatorException;
+
+    /** Returns this node's copy of the history of load balancing, as a caller may see it. */
+    BalancingHistory balancing(Caller caller);
 
     /** Dismisses the death of a node, and returns the dismissed loss. */
     ControlMessage.ArchiveAnswer dismiss(long questionId, String node) throws OperatorException;

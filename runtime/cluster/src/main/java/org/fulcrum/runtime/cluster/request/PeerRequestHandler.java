@@ -12,6 +12,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
 import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.request.NodeRequest;
@@ -73,7 +74,10 @@ public interface PeerRequestHandler {
     RankOwnership receiveRanks(NodeRequest.ReportRanks report);
 
     /** Returns the MPI jobs that have one of these processes as a rank, on behalf of a user. */
-    List<MpiJobStatus> explainMpiJobs(List<ProcessKey> processes, Caller caller) throws OperatorException;
+    List<MpiJobStatus> explainMpiJobs(NodeRequest.ExplainMpiJobs request, Caller caller) throws OperatorException;
+
+    /** Returns what load balancing would do next on this node. */
+    LoadOutlook explainLoad(Caller caller);
 
     /** Returns this node's latest report, with all its processes. */
     NodeReport ownReport() throws OperatorException;

@@ -195,7 +195,9 @@ final class RequestDispatcher {
             case NodeRequest.PlanDrain _ -> handler.planDrain(caller);
             case NodeRequest.PlanForbid r -> handler.programsEndedWith(r.name());
             case NodeRequest.ReportRanks r -> handler.receiveRanks(r);
-            case NodeRequest.ExplainMpiJobs r -> handler.explainMpiJobs(r.processes(), caller);
+            case NodeRequest.ExplainMpiJobs r -> handler.explainMpiJobs(r, caller);
+            case NodeRequest.ExplainLoad _ -> handler.explainLoad(caller);
+            case NodeRequest.ReadBalancing _ -> archive.balancing(caller);
             case NodeRequest.ShowKeys _ -> credentials.fingerprint();
             case NodeRequest.ShowAccess _ ->
                 new Access(caller.name(), caller.role().word());

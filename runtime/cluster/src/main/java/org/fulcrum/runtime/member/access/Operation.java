@@ -71,6 +71,8 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
             case NodeRequest.PlanForbid r -> on(Action.KEY_PLAN, node, r.name());
             case NodeRequest.ReportRanks _ -> on(Action.NODE_REQUEST, node, "samples of MPI ranks");
             case NodeRequest.ExplainMpiJobs _ -> on(Action.EXPLAIN, node, "MPI job");
+            case NodeRequest.ExplainLoad _ -> on(Action.VIEW, node, "load");
+            case NodeRequest.ReadBalancing _ -> on(Action.VIEW, node, "archive");
             case NodeRequest.ShowAccess _ -> on(Action.VIEW, node, "role");
             case NodeRequest.ListPartners _ -> on(Action.VIEW, node, "partners");
             case NodeRequest.ShowKeys _ -> on(Action.VIEW, node, "keys");
@@ -109,6 +111,7 @@ public record Operation(Action action, String node, Optional<ProcessKey> process
                 on(Action.NODE_REQUEST, node, "hand job " + r.job() + " over to " + r.to().word());
             case JobRequest.StoreParts r ->
                 on(Action.NODE_REQUEST, node, "store the parts of Slurm job " + r.slurmId());
+            case JobRequest.ShowScheduleSettings _ -> on(Action.VIEW, node, "settings");
             case JobRequest.ListRooms _ -> on(Action.VIEW, node, "plans for waiting jobs");
             case JobRequest.MakeRoom r -> on(Action.DEFRAGMENT, node, "Slurm job " + r.job());
             case JobRequest.MoveForRoom r ->

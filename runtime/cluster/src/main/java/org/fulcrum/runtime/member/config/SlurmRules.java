@@ -1,7 +1,11 @@
 package org.fulcrum.runtime.member.config;
 
 import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.fulcrum.runtime.api.unit.ByteSize;
 import org.fulcrum.runtime.core.room.RoomPlanner;
 
 /**
@@ -22,6 +26,27 @@ public record SlurmRules(
     /** Nothing is allowed. */
     public static final SlurmRules DEFAULT =
             new SlurmRules(false, false, Duration.ZERO, Set.of(), Timeouts.DEFAULT, Defragmentation.DEFAULT);
+
+    /** Returns the settings for time limits and defragmentation, by their keys, for people. */
+    public Map<String, String> scheduleSettings() {
+        return new TreeMap<>(Map.of(
+                "slurm.timeout",
+                timeouts.stores ? "store" : "kill",
+                "slurm.timeout.minimum",
+                timeouts.minimum.toMinutes() + " min",
+                "slurm.timeout.expiry",
+                timeouts.expiry.toMinutes() + " min",
+                "slurm.timeout.budget",
+                ByteSize.of(timeouts.budgetBytes),
+                "slurm.timeout.budget.user",
+                ByteSize.of(timeouts.userBudgetBytes),
+                "slurm.total.time",
+                maxTotalTime.toMinutes() + " min",
+                "slurm.defragment",
+                defragmentation.mode.name().toLowerCase(Locale.ROOT),
+                "slurm.defragment.wait",
+                defragmentation.minWait.toSeconds() + " s"));
+    }
 
     /** The keys that begin with {@code slurm.timeout}. */
     public record Timeouts(boolean stores, Duration minimum, Duration expiry, long budgetBytes, long userBudgetBytes) {

@@ -4,14 +4,20 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.util.List;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.fulcrum.runtime.api.balancing.BalancingDecision;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
 import org.fulcrum.runtime.api.job.RoomDecision;
+import org.fulcrum.runtime.api.request.Query;
 import org.fulcrum.runtime.cli.text.ExitStatus;
 import org.fulcrum.runtime.cli.text.Tables;
 import org.fulcrum.runtime.cli.text.Verb;
 import org.fulcrum.runtime.cluster.json.ApiJson;
+import org.fulcrum.runtime.cluster.json.RequestJson;
 import org.fulcrum.runtime.member.socket.LocalClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,8 +27,9 @@ import picocli.CommandLine.Option;
         description = "Shows the moves that nodes have ordered automatically, and the moves that they recommend.",
         footer = {
             "",
-            "Nodes update their recommendations every second. Automatic migrations are shown as long as the home node of",
-            "the process stores them. With slurm.defragment, the plans that make room for waiting Slurm jobs follow.",
+            "Nodes update their recommendations every second. Each automatic migration has its promised and its measured",
+            "gain; --json has the last 100, with the figures of the algorithm. With slurm.defragment, the plans that make",
+            "room for waiting Slurm jobs are shown too. The last lines add up what Fulcrum has gained and cost.",
             "",
             "Exit status: 0 done; 1 with --apply, a move was refused or rolled back.",
             "",
@@ -53,20 +60,38 @@ public final class DecisionsVerb extends Verb {
         if (apply) {
             return applyAll(node, recommendations, rooms);
         }
+        BalancingHistory history = history(node);
         if (json()) {
             JsonObject both = new JsonObject();
             both.add("recommendations", recommendations);
             both.add("moved", moved);
             both.add("rooms", rooms);
+            both.add("history", ApiJson.write(history));
             print(both);
         } else {
-            if (rooms.isEmpty() || !recommendations.isEmpty() || !moved.isEmpty()) {
-                lines(recommendations, moved).forEach(out()::println);
+            Set<String> known =
+                    history.decisions().stream().map(BalancingDecision::reason).collect(Collectors.toSet());
+            moved.asList().removeIf(move -> known.contains(Tables.text(move.getAsJsonObject(), "why")));
+            Tables.decisions(recommendations, moved).forEach(out()::println);
+            if (rooms.isEmpty() && recommendations.isEmpty() && moved.isEmpty() && known.isEmpty()) {
+                out().println("no recommended moves, and no automatic migrations");
             }
             rooms.forEach(room -> RoomText.lines(roomIn(room)).forEach(out()::println));
+            BalancingText.lines(history, Instant.now()).forEach(out()::println);
             out().flush();
         }
         return ExitStatus.DONE;
+    }
+
+    private BalancingHistory history(LocalClient node) throws IOException {
+        JsonObject request = request("console");
+        request.addProperty("call", "request");
+        request.addProperty("request", RequestJson.write(new Query.Balancing()));
+        JsonObject answer = node.ask(request, Verb::ignoreProgress);
+        if (!isOk(answer)) {
+            warn("earlier decisions and the gains are missing: " + Tables.text(answer, "message"));
+        }
+        return isOk(answer) ? ApiJson.read(answer.get("value"), BalancingHistory.class) : BalancingHistory.NONE;
     }
 
     /** The other decisions are shown even if the planner does not answer. */
@@ -96,12 +121,6 @@ public final class DecisionsVerb extends Verb {
             out().flush();
         }
         return room.state() == RoomDecision.State.FAILED ? ExitStatus.REFUSED : ExitStatus.DONE;
-    }
-
-    private static List<String> lines(JsonArray recommendations, JsonArray moved) {
-        return recommendations.isEmpty() && moved.isEmpty()
-                ? List.of("no recommended moves, and no automatic migrations")
-                : Tables.decisions(recommendations, moved);
     }
 
     private int applyAll(LocalClient node, JsonArray recommendations, JsonArray rooms) throws IOException {

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.fulcrum.runtime.api.ClusterSnapshot;
+import org.fulcrum.runtime.archive.BalancingLog;
 import org.fulcrum.runtime.jobmanager.NodeJobs;
 import org.fulcrum.runtime.member.membership.ClusterState;
 import org.fulcrum.runtime.move.Engine;
@@ -61,12 +62,14 @@ public final class MetricsServer implements AutoCloseable {
             Supplier<ClusterSnapshot> snapshots,
             Credentials credentials,
             Optional<Engine> engine,
-            Optional<NodeJobs> jobs)
+            Optional<NodeJobs> jobs,
+            Optional<BalancingLog> gains)
             throws IOException {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new NodeMeters(cluster, credentials, registry).bind();
         engine.ifPresent(running -> new EngineMeters(running).bindTo(registry));
         jobs.ifPresent(own -> new JobMeters(own).bindTo(registry));
+        gains.ifPresent(own -> new GainMeters(own).bindTo(registry));
         OutageMeters outages = new OutageMeters(registry);
         return new MetricsServer(address, () -> {
             outages.update(snapshots.get());

@@ -11,6 +11,7 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PolicySnapshot;
 import org.fulcrum.runtime.api.ProcessKey;
 import org.fulcrum.runtime.api.ProcessTerms;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
 import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.api.request.NodeRequest;
 import org.fulcrum.runtime.api.request.PolicyRequest;
@@ -130,6 +131,9 @@ public class ClusterOperator implements Operator {
                     case NodeRequest.PlanDrain r ->
                         ask(node, r)
                                 .thenApplyAsync(plan -> plan.withCommandsOf(snapshot()), Thread::startVirtualThread);
+                    case NodeRequest.ReadBalancing r -> ask(node, r).thenApply(siteArchive()::visiblePart);
+                    case NodeRequest.ExplainLoad r ->
+                        ask(node, r).thenApply(outlook -> view.isViewer() ? outlook : new LoadOutlook("", "", ""));
                     case NodeRequest<R> r -> ask(node, r);
                 });
     }
@@ -139,6 +143,7 @@ public class ClusterOperator implements Operator {
             case Query.Events q -> siteArchive().events(q.since());
             case Query.NodeSamples q -> siteArchive().nodeSamples(q.node());
             case Query.ClusterSamples _ -> siteArchive().clusterSamples();
+            case Query.Balancing _ -> siteArchive().balancing();
             case Query.PastAt q -> siteArchive().pastAt(q.time());
             case Query.AllPartners _ ->
                 at(

@@ -15,6 +15,7 @@ import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.ProcessTerms;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
 import org.fulcrum.runtime.api.mpi.RankOwnership;
 import org.fulcrum.runtime.api.request.NodeRequest;
@@ -42,6 +43,7 @@ import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.MpiBalancing;
 import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.NodeViews;
+import org.fulcrum.runtime.scheduling.Steering;
 import org.fulcrum.runtime.security.Action;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Identity;
@@ -64,6 +66,7 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     private final ForbiddenNodes forbiddenNodes;
     private final SlurmAdmission slurm;
     private final MpiBalancing mpi;
+    private final Steering steering;
     private final Runnable reportNow;
     private final ManualMoveHold manualMoves = new ManualMoveHold();
 
@@ -77,7 +80,9 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             ForbiddenNodes forbiddenNodes,
             SlurmAdmission slurm,
             MpiBalancing mpi,
+            Steering steering,
             Runnable reportNow) {
+        this.steering = steering;
         this.mpi = mpi;
         this.slurm = slurm;
         this.forbiddenNodes = forbiddenNodes;
@@ -102,7 +107,12 @@ public final class HomeNodeRequests implements PeerRequestHandler {
             return Verdict.of(List.of(Reason.blocker("no-node", choice.reason())), 0, 0);
         }
         String target = choice.node().get();
-        Verdict verdict = engine.explain(pid, Optional.of(target), measures);
+        Verdict checked = engine.explain(pid, Optional.of(target), measures);
+        Verdict verdict = measures && checked.possible()
+                ? mpi.predict(process.key(), target, caller)
+                        .map(text -> checked.withNote("mpi-speed", text))
+                        .orElse(checked)
+                : checked;
         return choice.reason().isEmpty() ? verdict : verdict.withNote("best", target + " is best. " + choice.reason());
     }
 
@@ -203,8 +213,14 @@ public final class HomeNodeRequests implements PeerRequestHandler {
     }
 
     @Override
-    public List<MpiJobStatus> explainMpiJobs(List<ProcessKey> processes, Caller caller) throws OperatorException {
-        return mpi.explain(processes, caller);
+    public List<MpiJobStatus> explainMpiJobs(NodeRequest.ExplainMpiJobs request, Caller caller)
+            throws OperatorException {
+        return mpi.explain(request, caller);
+    }
+
+    @Override
+    public LoadOutlook explainLoad(Caller caller) {
+        return steering.outlook(caller::seesArgumentsOf);
     }
 
     @Override

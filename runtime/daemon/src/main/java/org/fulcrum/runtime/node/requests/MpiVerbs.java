@@ -34,7 +34,7 @@ final class MpiVerbs {
                             byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(process.orElseThrow()));
         }
         for (Map.Entry<String, List<ProcessKey>> node : byNode.entrySet()) {
-            var answer = operator.sendTo(node.getKey(), new NodeRequest.ExplainMpiJobs(node.getValue()));
+            var answer = operator.sendTo(node.getKey(), new NodeRequest.ExplainMpiJobs(node.getValue(), ""));
             List<MpiJobStatus> jobs = LocalReplies.awaitAtMost(answer, TIMEOUT_MILLIS)
                     .orElseThrow(() -> new OperatorException("no-answer", "node " + node.getKey() + " did not answer"));
             if (!jobs.isEmpty()) {

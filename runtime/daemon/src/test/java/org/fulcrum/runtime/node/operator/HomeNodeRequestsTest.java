@@ -38,6 +38,7 @@ import org.fulcrum.runtime.remotestart.JobRules;
 import org.fulcrum.runtime.remotestart.JobTicket;
 import org.fulcrum.runtime.scheduling.AvailabilityFile;
 import org.fulcrum.runtime.scheduling.BalanceInputs;
+import org.fulcrum.runtime.scheduling.BalanceReview;
 import org.fulcrum.runtime.scheduling.DrainPreview;
 import org.fulcrum.runtime.scheduling.MoveOrders;
 import org.fulcrum.runtime.scheduling.MpiBalancing;
@@ -45,6 +46,8 @@ import org.fulcrum.runtime.scheduling.NodeDrain;
 import org.fulcrum.runtime.scheduling.PartnerSites;
 import org.fulcrum.runtime.scheduling.PeerEstimates;
 import org.fulcrum.runtime.scheduling.ProcessSender;
+import org.fulcrum.runtime.scheduling.RecordedLedger;
+import org.fulcrum.runtime.scheduling.Steering;
 import org.fulcrum.runtime.security.Caller;
 import org.fulcrum.runtime.security.Credentials;
 import org.fulcrum.runtime.security.Identity;
@@ -117,7 +120,14 @@ class HomeNodeRequestsTest {
                         return Optional.empty();
                     }
                 },
-                new MpiBalancing(inputs, engine, unusedMoves, _ -> unusedRequests, () -> 0),
+                new MpiBalancing(
+                        inputs,
+                        engine,
+                        unusedMoves,
+                        new BalanceReview(inputs, new RecordedLedger(), () -> 0),
+                        _ -> unusedRequests,
+                        () -> 0),
+                new Steering(inputs, new ProcessSender(unusedMoves, inputs.estimates()), () -> 0, Optional.empty()),
                 () -> reportedStates.add(nodeDrain.availability().state()));
         engine.homes.add(ScriptedEngine.process("n1", 100, OWNER.uid(), "n1", Optional.empty()));
         engine.movesMayEnd.complete(null);

@@ -3,15 +3,19 @@ package org.fulcrum.runtime.slurm.room;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ObjDoubleConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.api.MoveResult;
 import org.fulcrum.runtime.api.OperatorException;
+import org.fulcrum.runtime.api.balancing.Gain;
 import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.api.request.JobRequest;
 import org.fulcrum.runtime.cluster.request.Answers;
+import org.fulcrum.runtime.core.room.QueueState;
 import org.fulcrum.runtime.core.room.RoomPlanner;
 import org.fulcrum.runtime.job.Obstacle;
 import org.fulcrum.runtime.lifecycle.Observations;
@@ -52,6 +56,7 @@ public final class RoomMaker {
     private final SlurmController slurm;
     private final Predicate<String> awaitsReboot;
     private final RoomOffers offers;
+    private final ObjDoubleConsumer<Gain> gains;
 
     /** Guards the fields up to {@link #awaited}. It is held during a whole plan. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -64,7 +69,9 @@ public final class RoomMaker {
     private volatile List<RoomDecision> past = List.of();
 
     /** {@code awaitsReboot} tests whether a rolling reboot will empty a node. */
-    public RoomMaker(JobPorts ports, SlurmPorts slurmPorts, Predicate<String> awaitsReboot) {
+    public RoomMaker(
+            JobPorts ports, SlurmPorts slurmPorts, Predicate<String> awaitsReboot, ObjDoubleConsumer<Gain> gains) {
+        this.gains = gains;
         this.ports = ports;
         this.slurmPorts = slurmPorts;
         this.awaitsReboot = awaitsReboot;
@@ -203,6 +210,9 @@ public final class RoomMaker {
                 .min(Long::compare);
         if (start.isPresent()) {
             planner.noteStart();
+            if (offer.plan().job().expectedStart() != QueueState.NEVER) {
+                gains.accept(Gain.WAIT_SAVED, (double) (offer.plan().job().expectedStart() - start.get()));
+            }
             end(offer.describe(
                     RoomDecision.State.STARTED,
                     RoomTexts.start(offer.plan(), offer.plannedSeconds(), start.get()),
@@ -227,6 +237,11 @@ public final class RoomMaker {
                 .limit(MAX_DECISIONS)
                 .toList();
         current = Optional.empty();
+    }
+
+    /** Returns this node's settings for time limits and defragmentation, by their keys. */
+    public Map<String, String> settings() {
+        return slurmPorts.rules().get().scheduleSettings();
     }
 
     /** Returns the present plan and the past ones, the latest first. Any node can be asked. */

@@ -18,6 +18,7 @@ import java.util.List;
  * @param moveSeconds time that the process is expected to lose through the move, in seconds
  * @param bytes memory to transfer, in bytes
  * @param automatic whether the move is carried out automatically; otherwise it is a recommendation
+ * @param situation the facts that have led to the decision, as one sentence
  * @param reasons explanation with numbers, as text for people
  */
 public record Decision(
@@ -33,9 +34,15 @@ public record Decision(
         double moveSeconds,
         long bytes,
         boolean automatic,
+        String situation,
         List<String> reasons) {
     /** Copies the list. */
     public Decision {
         reasons = List.copyOf(reasons);
+    }
+
+    /** Returns the cause and the situation, as the rest of a sentence that begins with the name of the process. */
+    public String reason() {
+        return cause.phrase() + ": " + situation;
     }
 }

@@ -72,7 +72,14 @@ final class DecisionRound {
     void addDecision(MoveCandidate move, Cause cause, List<String> extraReasons) {
         ProcessView p = move.process();
         List<String> reasons = new ArrayList<>();
-        reasons.add("%s %s".formatted(p.id(), cause.phrase()));
+        // The text describes the reported loads, without the earlier decisions of this round.
+        NodeView target = situation.candidates().stream()
+                .map(KnownNode::node)
+                .filter(node -> node.name().equals(move.to().node().name()))
+                .findFirst()
+                .orElseThrow();
+        String facts = LoadText.of(cause, situation, p, target);
+        reasons.add("%s %s: %s".formatted(p.id(), cause.phrase(), facts));
         reasons.addAll(extraReasons);
         reasons.add(String.format(
                 Locale.ROOT,
@@ -104,6 +111,7 @@ final class DecisionRound {
                 move.moveSeconds(),
                 p.bytes(),
                 parameters.automation().movesProcesses(),
+                facts,
                 reasons));
         self = self.minus(p);
         remainingById.remove(p.id());

@@ -1,6 +1,7 @@
 package org.fulcrum.runtime.core.mpi;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,6 +52,10 @@ final class JobHistory {
                 .filter(rank -> nowMillis - rank.latestMillis() <= MAX_SAMPLE_AGE_MILLIS)
                 .count();
         return size - (int) recent;
+    }
+
+    String firstProcess() {
+        return Objects.requireNonNull(ranks.get(0)).latest().process();
     }
 
     boolean hasProcess(Set<String> processes) {

@@ -2,15 +2,18 @@ package org.fulcrum.runtime.core.mpi;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.mpi.MpiJobStatus;
 import org.fulcrum.runtime.api.mpi.RankSample;
 import org.fulcrum.runtime.api.mpi.RankTimes;
 import org.fulcrum.runtime.api.unit.ByteSize;
+import org.fulcrum.runtime.core.balance.LoadText;
 
 /** Describes for people what limits a job. */
 final class MpiDiagnosis {
@@ -31,7 +34,7 @@ final class MpiDiagnosis {
         this.job = job;
     }
 
-    MpiJobStatus status(String decision, List<MpiJobStatus.Outcome> plans) {
+    MpiJobStatus status(String decision, List<MpiJobStatus.Outcome> plans, double predictedSpeedup) {
         List<RankSample> slowestFirst = job.profile.ranks().stream()
                 .sorted(Comparator.comparingDouble(rank -> rank.times().waiting()))
                 .toList();
@@ -46,10 +49,43 @@ final class MpiDiagnosis {
                 .limit(MAX_NAMES)
                 .forEach(node -> limits.add(busyLink(node)));
         List<MpiJobStatus.Rank> ranks = slowestFirst.stream()
-                .limit(MpiJobStatus.MAX_ROWS)
                 .map(rank -> new MpiJobStatus.Rank(rank.rank(), rank.process(), rank.node(), rank.times()))
                 .toList();
-        return new MpiJobStatus(job.size(), limits, decision, ranks, nodes, plans);
+        return new MpiJobStatus(job.size(), limits, decision, ranks, nodes, plans, links(), predictedSpeedup);
+    }
+
+    private List<MpiJobStatus.Link> links() {
+        Map<List<String>, Double> traffic = new LinkedHashMap<>();
+        for (RankSample from : job.profile.ranks()) {
+            for (RankSample.Peer peer : from.peers()) {
+                String to = peer.rank() < job.size() ? job.rank(peer.rank()).node() : from.node();
+                if (!to.equals(from.node())) {
+                    traffic.merge(Stream.of(from.node(), to).sorted().toList(), peer.bytes(), Double::sum);
+                }
+            }
+        }
+        return traffic.entrySet().stream()
+                .map(pair -> new MpiJobStatus.Link(
+                        pair.getKey().getFirst(), pair.getKey().getLast(), pair.getValue()))
+                .sorted(Comparator.comparingDouble(MpiJobStatus.Link::bytesPerSecond)
+                        .reversed())
+                .limit(MpiJobStatus.MAX_ROWS)
+                .toList();
+    }
+
+    /** Describes the slowest node, as the cause of a plan. */
+    String situation() {
+        MpiJobStatus.NodeUse slowest = nodes().getFirst();
+        if (slowest.linkUse() >= BUSY_LINK) {
+            return String.format(
+                    Locale.ROOT,
+                    "the link of %s was busy for %.0f %% of the time",
+                    slowest.node(),
+                    100 * slowest.linkUse());
+        }
+        return slowest.node() + " was its slowest node, with " + slowest.ranks()
+                + (slowest.ranks() == 1 ? " rank" : " ranks")
+                + (slowest.otherLoad() > 0 ? " and other busy programs" : "") + " on " + LoadText.cpus(slowest.cores());
     }
 
     private List<MpiJobStatus.NodeUse> nodes() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.fulcrum.runtime.api.mpi.RankSample;
 import org.fulcrum.runtime.core.balance.Pace;
 
@@ -37,6 +38,18 @@ public record MpiPlan(List<Migration> migrations, double speedup, double costSec
         boolean savesMore = grouped.savedSeconds(remainingSeconds) - grouped.costSeconds
                 > nearby.savedSeconds(remainingSeconds) - nearby.costSeconds;
         return savesMore && grouped.speedup > MIN_ADVANTAGE * nearby.speedup ? grouped : nearby;
+    }
+
+    /**
+     * Returns the factor for the speed of a job if some of its processes ran on a node; 0 if the model lacks the node.
+     */
+    static double speedupWith(JobModel job, Set<String> processes, String node) {
+        int target = job.nodes.stream().map(PlanNode::name).toList().indexOf(node);
+        int[] placement = job.current.clone();
+        Arrays.setAll(placement, rank -> processes.contains(job.rank(rank).process()) ? target : job.current[rank]);
+        return target < 0
+                ? 0
+                : of(new RankMapping(job, placement), new RankMapping(job, job.current).seconds()).speedup;
     }
 
     private static MpiPlan of(RankMapping mapping, double secondsBefore) {

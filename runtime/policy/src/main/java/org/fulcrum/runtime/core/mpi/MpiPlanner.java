@@ -2,6 +2,7 @@ package org.fulcrum.runtime.core.mpi;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -246,6 +247,11 @@ public final class MpiPlanner {
         return List.copyOf(outcomes);
     }
 
+    /** Returns the process of rank 0. Must not be called before the first plan. */
+    public String firstProcess() {
+        return history.firstProcess();
+    }
+
     /** Returns whether one of these processes is a rank of the job. */
     public boolean hasRank(Set<String> processes) {
         return history.hasProcess(processes);
@@ -253,12 +259,36 @@ public final class MpiPlanner {
 
     /** Returns what limits the job, and why the planner migrates or not. */
     public MpiJobStatus status(Cluster cluster, long nowMillis) {
+        return status(cluster, Set.of(), "", nowMillis);
+    }
+
+    /**
+     * Also predicts the speed of the job if some of its processes ran on the node {@code target}, which may be empty.
+     */
+    public MpiJobStatus status(Cluster cluster, Set<String> processes, String target, long nowMillis) {
         String text = obstacle(nowMillis)
                 .map(cause -> cause + ", so Fulcrum balances them as single processes.")
                 .orElse(decision);
         int samples = history.missingRanks(nowMillis) > 0 ? 0 : Math.min(history.length(), MpiDiagnosis.SAMPLES);
-        Optional<JobModel> job = samples == 0 ? Optional.empty() : model(history.profile(samples), cluster, nowMillis);
-        return job.map(model -> new MpiDiagnosis(model).status(text, outcomes()))
-                .orElseGet(() -> new MpiJobStatus(size, List.of(), text, List.of(), List.of(), outcomes()));
+        if (samples == 0) {
+            return new MpiJobStatus(size, text, outcomes());
+        }
+        JobProfile profile = history.profile(samples);
+        // Of the unused nodes, a model has only the best ones.
+        Set<String> names = new HashSet<>(profile.placement());
+        names.add(target);
+        List<KnownNode> nodes = cluster.nodes.stream()
+                .filter(known -> names.contains(known.node().name()))
+                .toList();
+        return model(profile, new Cluster(nodes, cluster.parameters, cluster.hasRefused), nowMillis)
+                .map(job -> new MpiDiagnosis(job).status(text, outcomes(), MpiPlan.speedupWith(job, processes, target)))
+                .orElseGet(() -> new MpiJobStatus(size, text, outcomes()));
+    }
+
+    /** Returns why the plan in progress has started, as the rest of a sentence that begins with the name of a rank. */
+    public String reasonOf(MpiPlan plan) {
+        return plan.isUndo() || beforeMigrations == null
+                ? plan.reason()
+                : plan.reason() + ": " + new MpiDiagnosis(beforeMigrations).situation();
     }
 }

@@ -302,6 +302,16 @@ class MpiPlannerTest {
         assertFalse(job.isOwned());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, n3, 2", "2, n1, 0.86", "2, n3, 1", "0, n9, 0"})
+    void statusPredictsTheSpeedAfterADrag(int rank, String node, double speedup) {
+        SimulatedJob job = SimulatedJob.of("n1,n1,n2,n2", "3,3,1,1", 3);
+        job.noise = 0;
+        job.parameters = Parameters.of(Automation.MANUAL, Aggressiveness.BALANCED);
+        job.run(10);
+        assertEquals(speedup, job.predictedSpeedup(rank, node), 0.01);
+    }
+
     @Test
     void statusNamesABusyLinkWithItsLearnedSpeed() {
         SimulatedJob job = partners();

@@ -184,6 +184,15 @@ final class SimulatedJob {
         return planner.status(cluster(), nowMillis);
     }
 
+    double predictedSpeedup(int rank, String node) {
+        String process = status().ranks().stream()
+                .filter(known -> known.rank() == rank)
+                .findFirst()
+                .orElseThrow()
+                .process();
+        return planner.status(cluster(), Set.of(process), node, nowMillis).predictedSpeedup();
+    }
+
     boolean isOwned() {
         return planner.ownershipOf(List.of(), parameters, nowMillis).isPlanned();
     }
