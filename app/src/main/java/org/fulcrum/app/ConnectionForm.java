@@ -43,10 +43,13 @@ final class ConnectionForm extends StackPane {
         seeds.setId("seeds");
         join.setId("join");
         join.setDefaultButton(true);
+        join.setMinWidth(Region.USE_PREF_SIZE);
         join.setOnAction(event -> settings().ifPresent(onJoin));
         message.setId("connection-message");
         message.setWrapText(true);
         busy.setPrefSize(18, 18);
+        busy.setMinWidth(Region.USE_PREF_SIZE);
+        message.setMinHeight(Region.USE_PREF_SIZE);
         busy.setVisible(false);
         getChildren().add(box());
     }
@@ -104,6 +107,12 @@ final class ConnectionForm extends StackPane {
         join.setDisable(true);
         busy.setVisible(true);
         message.setText(text);
+    }
+
+    /** Shows why the console tries again. The user can meanwhile join with other settings. */
+    void showRetry(String why) {
+        join.setDisable(false);
+        message.setText("Still trying; " + why);
     }
 
     /** Shows why the console could not join the cluster. The user can then change the form and try again. */

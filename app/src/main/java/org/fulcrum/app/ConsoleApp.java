@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -36,6 +37,7 @@ public final class ConsoleApp extends Application {
     private @Nullable ConnectionForm form;
     private @Nullable SnapshotFeed screenshotFeed;
     private @Nullable Connection connection;
+    private @Nullable JoinAttempts attempts;
     private ConsoleKey key = new ConsoleKey.Default();
     private boolean stopped;
 
@@ -74,13 +76,29 @@ public final class ConsoleApp extends Application {
         if (form != null) {
             form.showJoining(settings);
         }
-        connect(() -> Connector.find().connect(settings), newConnection -> {
-            preferences.cluster(settings.cluster(), settings.seeds());
+        if (attempts != null) {
+            attempts.change(settings);
+            return;
+        }
+        JoinAttempts next =
+                new JoinAttempts(Connector.find(), settings, text -> onForm(shown -> shown.showBusy(text)), why -> {
+                    LOG.warn("cannot join the cluster, trying again: {}", why);
+                    onForm(shown -> shown.showRetry(why));
+                });
+        attempts = next;
+        connect(next::join, newConnection -> {
+            ConnectionSettings used = next.settings();
+            preferences.cluster(used.cluster(), used.seeds());
             showCluster(
                     newConnection,
                     "cluster %s, joined as %s through %s"
-                            .formatted(settings.cluster(), settings.name(), String.join(", ", settings.seeds())));
+                            .formatted(used.cluster(), used.name(), String.join(", ", used.seeds())));
         });
+    }
+
+    /** Changes the form from any thread, unless the console has joined meanwhile. */
+    private void onForm(Consumer<ConnectionForm> change) {
+        Platform.runLater(() -> Optional.ofNullable(form).ifPresent(change));
     }
 
     private void logIn(ConnectionForm shown, String login) {
@@ -113,6 +131,7 @@ public final class ConsoleApp extends Application {
     }
 
     private void connectingFailed(String why) {
+        attempts = null;
         LOG.warn("cannot join the cluster, showing the connection form again: {}", why);
         if (form != null) {
             form.showFailure(why);
@@ -123,6 +142,7 @@ public final class ConsoleApp extends Application {
         connection = newConnection;
         form = null;
         windows().showCluster(newConnection, Clock.system(ZoneId.systemDefault()), description);
+        Optional.ofNullable(options.captions).ifPresent(windows()::followCaptions);
         if (options.screenshot != null) {
             ScreenshotTask order = new ScreenshotTask(
                     windows().scene(),

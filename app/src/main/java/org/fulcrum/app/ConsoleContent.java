@@ -1,9 +1,11 @@
 package org.fulcrum.app;
 
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,6 +21,7 @@ import javafx.scene.input.KeyCodeCombination;
 import javafx.scene.input.KeyCombination;
 import javafx.scene.layout.BorderPane;
 import javafx.scene.layout.StackPane;
+import javafx.scene.layout.VBox;
 import javafx.util.Duration;
 import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.activity.ActivityView;
@@ -48,6 +51,7 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
     private final ConnectionBanner banner;
     private final StatusLine status;
     private final SnapshotFeed feed;
+    private Optional<CaptionBar> caption = Optional.empty();
 
     /**
      * Creates the content of a window, which shows the snapshots of {@code operator}.
@@ -141,8 +145,15 @@ public final class ConsoleContent extends BorderPane implements AutoCloseable {
 
     private void updateAges() {
         banner.update();
+        caption.ifPresent(CaptionBar::update);
         status.updateAge();
         screens.showConnected(!news.isLost());
+    }
+
+    void followCaptions(Path file) {
+        caption = Optional.of(new CaptionBar(file, this::showScreen));
+        setTop(null);
+        setTop(new VBox(caption.get(), bar));
     }
 
     /** Shows a screen. */

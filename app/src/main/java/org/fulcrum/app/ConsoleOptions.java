@@ -117,6 +117,10 @@ final class ConsoleOptions {
                     + " ${DEFAULT-VALUE})")
     int delaySeconds = 2;
 
+    @Option(names = "--captions", paramLabel = "FILE", hidden = true, description = "for the demo; see CaptionBar")
+    @Nullable
+    Path captions;
+
     @Option(names = "--exit", description = "exit after the screenshot")
     boolean exit;
 

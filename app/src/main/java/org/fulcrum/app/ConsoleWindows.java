@@ -1,6 +1,7 @@
 package org.fulcrum.app;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javafx.application.Platform;
@@ -111,6 +113,11 @@ public final class ConsoleWindows implements AutoCloseable {
         contents.put(window, content);
         content.showTheme(theme);
         window.root().setContent(content);
+    }
+
+    /** Lets the first window show the captions of a demo. */
+    void followCaptions(Path file) {
+        Objects.requireNonNull(contents.get(windows.getFirst())).followCaptions(file);
     }
 
     /** Returns the scene of the first window. */

@@ -11,7 +11,7 @@ public enum ScreenName {
     OVERVIEW("Overview", Feather.GRID, KeyCode.DIGIT1),
     /** The table of programs. */
     PROGRAMS("Programs", Feather.LIST, KeyCode.DIGIT2),
-    /** Recommended moves. */
+    /** The gains, the recommended moves and the automatic migrations. */
     DECISIONS("Decisions", Feather.COMPASS, KeyCode.DIGIT3),
     /** The policy of automatic moves. */
     POLICY("Policy", Feather.SLIDERS, KeyCode.DIGIT4),

@@ -14,6 +14,7 @@ import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.views.decisions.DecisionsController;
 import org.fulcrum.views.decisions.DecisionsView;
+import org.fulcrum.views.decisions.HistoryPane;
 import org.fulcrum.views.decisions.RoomPane;
 import org.fulcrum.views.decisions.SteadyRecommendations;
 import org.fulcrum.views.events.EventsView;
@@ -39,7 +40,9 @@ import org.fulcrum.views.plan.PlanLayer;
 import org.fulcrum.views.policy.PolicyController;
 import org.fulcrum.views.policy.PolicyModel;
 import org.fulcrum.views.policy.PolicyView;
+import org.fulcrum.views.policy.ScheduleSettings;
 import org.fulcrum.views.priorities.PrioritiesView;
+import org.fulcrum.views.priorities.SitePicture;
 import org.fulcrum.views.processes.ProcessesView;
 import org.fulcrum.views.readiness.ReadinessView;
 import org.fulcrum.views.search.Match;
@@ -61,6 +64,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
     private final ReturnNotices returns;
     private final JobPage jobPage;
     private final HelpLayer help = new HelpLayer();
+    private final SitePicture sitePicture = new SitePicture();
     private final DecisionsController decisions;
     private final LossNotices deaths;
     private final ChooserLayer chooser;
@@ -100,14 +104,22 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
         choice.addScreen(
                 ScreenName.DECISIONS,
                 () -> new DecisionsView(
-                        recommendations, this, this, notices, new RoomPane(operator.jobs(), notices, fxThread)));
+                        recommendations,
+                        this,
+                        this,
+                        notices,
+                        new RoomPane(operator.jobs(), notices, fxThread),
+                        new HistoryPane(archive, clock, fxThread)));
         choice.addScreen(
                 ScreenName.POLICY,
-                () -> new PolicyView(policyModel, new PolicyController(operator, policyModel, fxThread)));
+                () -> new PolicyView(
+                        policyModel,
+                        new PolicyController(operator, policyModel, fxThread),
+                        new ScheduleSettings(operator, clock, fxThread)));
         node = choice.addScreen(
                 ScreenName.NODE, () -> new NodeView(archive, operator.jobs(), this, this, palette, clock, fxThread));
         choice.addScreen(ScreenName.EVENTS, () -> new EventsView(archive, notices, clock, fxThread, background));
-        choice.addScreen(ScreenName.SITES, () -> new PrioritiesView(operator, notices, fxThread));
+        choice.addScreen(ScreenName.SITES, () -> new PrioritiesView(operator, sitePicture, notices, fxThread));
         choice.addScreen(
                 ScreenName.READINESS, () -> new ReadinessView(operator, clock.getZone(), fxThread, background));
         place.setMinSize(0, 0);
@@ -143,6 +155,7 @@ final class Screens implements ProgramCommands, JobCommands, NodeCommands, Overv
         mapController.apply(cluster);
 
         sites.apply(cluster);
+        sitePicture.apply(cluster);
         maintenance.apply(cluster);
         returns.apply(cluster);
         jobPage.apply(cluster);

@@ -1,5 +1,6 @@
 package org.fulcrum.views;
 
+import java.time.Instant;
 import java.util.List;
 import org.fulcrum.runtime.api.Activity;
 import org.fulcrum.runtime.api.ClusterSnapshot;
@@ -25,6 +26,7 @@ public final class ClusterBuilder {
     private PolicySnapshot policy = Samples.policy("full", 0);
     private List<SiteSnapshot> sites = List.of();
     private List<NodeLoss> losses = List.of();
+    private Instant takenAt = Samples.TAKEN_AT;
 
     public ClusterBuilder nodes(NodeSnapshot... value) {
         nodes = List.of(value);
@@ -67,12 +69,17 @@ public final class ClusterBuilder {
         return this;
     }
 
+    public ClusterBuilder after(long seconds) {
+        takenAt = Samples.TAKEN_AT.plusSeconds(seconds);
+        return this;
+    }
+
     public SnapshotIndex index() {
         return new SnapshotIndex(build());
     }
 
     public ClusterSnapshot build() {
         return new ClusterSnapshot(
-                Samples.TAKEN_AT, "console", nodes, processes, activities, recommendations, policy, sites, losses);
+                takenAt, "console", nodes, processes, activities, recommendations, policy, sites, losses);
     }
 }

@@ -18,6 +18,8 @@ public final class NodeBuilder {
     private double cpuCount = 4;
     private double demand = 2.5;
     private double memoryStall;
+    private double load = 2;
+    private double memoryUse = 0.25;
     private int guests;
     private int omittedProcesses;
     private String automation = "";
@@ -60,6 +62,16 @@ public final class NodeBuilder {
         return this;
     }
 
+    public NodeBuilder load(double value) {
+        load = value;
+        return this;
+    }
+
+    public NodeBuilder memoryUse(double value) {
+        memoryUse = value;
+        return this;
+    }
+
     public NodeBuilder guests(int value) {
         guests = value;
         return this;
@@ -84,10 +96,10 @@ public final class NodeBuilder {
                 figure(cpuCount),
                 figure(2600),
                 figure(0.9),
-                figure(2),
+                figure(load),
                 figure(demand),
                 (long) figure(16 * GIB),
-                (long) figure(12 * GIB),
+                (long) figure(16 * GIB * (1 - memoryUse)),
                 pressure(1),
                 pressure(2),
                 -1,

@@ -13,6 +13,7 @@ import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.PastCluster;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
 import org.fulcrum.runtime.api.operator.Archive;
 import org.fulcrum.runtime.api.request.Request;
 
@@ -26,6 +27,7 @@ public final class ScriptedArchive implements Archive {
 
     public final List<Instant> eventRequests = new CopyOnWriteArrayList<>();
     public final List<CompletableFuture<List<NodeSample>>> sampleRequests = new CopyOnWriteArrayList<>();
+    public volatile BalancingHistory history = BalancingHistory.NONE;
     public volatile boolean unreachable;
 
     /** Returns a move that n1 has decided, some seconds before {@link Samples#TAKEN_AT}. */
@@ -90,6 +92,11 @@ public final class ScriptedArchive implements Archive {
     @Override
     public CompletableFuture<List<ClusterSample>> clusterSamples() {
         return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public CompletableFuture<BalancingHistory> balancing() {
+        return CompletableFuture.completedFuture(history);
     }
 
     @Override

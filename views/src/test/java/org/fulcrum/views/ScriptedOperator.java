@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.api.Access;
@@ -48,6 +49,9 @@ public final class ScriptedOperator implements Operator {
     /** A request to change the terms of a process. */
     public record TermsRequest(
             ProcessKey process, ProcessTerms.Change change, CompletableFuture<ProcessTerms> answer) {}
+
+    /** The answers to all further requests, by their kind. A request without an answer stays open. */
+    public final Map<Class<?>, Object> answers = new ConcurrentHashMap<>();
 
     public final ScriptedJobs jobs = new ScriptedJobs();
     public final ScriptedReboots reboots = new ScriptedReboots();
@@ -161,6 +165,7 @@ public final class ScriptedOperator implements Operator {
 
     @Override
     public <R> CompletableFuture<R> send(Optional<String> node, Request<R> request) {
-        throw new UnsupportedOperationException(request.toString());
+        Object answer = answers.get(request.getClass());
+        return answer == null ? new CompletableFuture<>() : CompletableFuture.completedFuture(request.cast(answer));
     }
 }

@@ -154,6 +154,7 @@ public final class SlurmSamples {
                         Optional.of(new SlurmOverview(NOW, "", 895, nodes)),
                         reboot,
                         Map.of(),
-                        List.of()));
+                        List.of(),
+                        Map.of()));
     }
 }

@@ -6,6 +6,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -19,6 +20,11 @@ import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.PastCluster;
 import org.fulcrum.runtime.api.ProcessKey;
+import org.fulcrum.runtime.api.balancing.BalancingDecision;
+import org.fulcrum.runtime.api.balancing.BalancingHistory;
+import org.fulcrum.runtime.api.balancing.Gain;
+import org.fulcrum.runtime.api.balancing.NodeLoad;
+import org.fulcrum.runtime.api.balancing.PromisedGain;
 import org.fulcrum.views.kit.data.Formats;
 
 /** An invented past for a generated cluster. */
@@ -161,6 +167,33 @@ final class SampleArchive {
                 Optional.empty()));
         events.removeIf(event -> event.time().toInstant().isBefore(since));
         return CompletableFuture.completedFuture(new EventList(events, List.of(), false));
+    }
+
+    BalancingHistory balancing() {
+        ProcessKey key = cluster.key(0, 1);
+        String to = cluster.name(3);
+        return new BalancingHistory(
+                List.of(new BalancingDecision(
+                        "1",
+                        now.takenAt().minusSeconds(290),
+                        "load",
+                        0,
+                        GeneratedCluster.command(key),
+                        key.toString(),
+                        key.home(),
+                        to,
+                        "leaves a crowded node: " + key.home() + " had 4 busy programs on 2 CPUs, and " + to
+                                + " was idle",
+                        new PromisedGain(
+                                1.9,
+                                0.5,
+                                List.of(new NodeLoad(key.home(), 4, 0.3), new NodeLoad(to, 0, 0.1)),
+                                List.of("marginal cost 4.2 here, 1.31 there")),
+                        Optional.of(new BalancingDecision.Outcome(
+                                1.96, List.of(new NodeLoad(key.home(), 3, 0.2), new NodeLoad(to, 1, 0.2)))))),
+                List.of(new BalancingHistory.Hour(
+                        now.takenAt().minusSeconds(600),
+                        Map.of(Gain.RUN_TIME_SAVED.word(), 280.0, Gain.PAUSES.word(), 0.4))));
     }
 
     private static OffsetDateTime at(Instant time) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.Destination;
@@ -17,7 +18,10 @@ import org.fulcrum.runtime.api.OperatorException;
 import org.fulcrum.runtime.api.Reason;
 import org.fulcrum.runtime.api.SiteSnapshot;
 import org.fulcrum.runtime.api.Verdict;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
 import org.fulcrum.runtime.api.job.SwitchOffState;
+import org.fulcrum.runtime.api.mpi.MpiJobStatus;
+import org.fulcrum.runtime.api.mpi.RankTimes;
 import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.runtime.api.request.JobAction;
@@ -131,6 +135,9 @@ final class SampleOperator implements Operator {
                     case Query.Events q -> archive.events(q.since());
                     case Query.NodeSamples q -> archive.nodeSamples(q.node());
                     case Query.ClusterSamples _ -> archive.clusterSamples();
+                    case Query.Balancing _ -> done(archive.balancing());
+                    case NodeRequest.ExplainMpiJobs _ -> done(List.of(mpiJob()));
+                    case NodeRequest.ExplainLoad _ -> done(new LoadOutlook("", "", "no other node has idle CPUs"));
                     case Query.PastAt q -> done(archive.pastAt(q.time()));
                     default -> CompletableFuture.failedFuture(new OperatorException("sample", SAMPLE_REFUSAL.text()));
                 });
@@ -138,6 +145,25 @@ final class SampleOperator implements Operator {
 
     private static CompletableFuture<?> done(Object result) {
         return CompletableFuture.completedFuture(result);
+    }
+
+    private static MpiJobStatus mpiJob() {
+        List<MpiJobStatus.Rank> ranks = IntStream.range(0, 4)
+                .mapToObj(rank -> new MpiJobStatus.Rank(
+                        rank,
+                        "",
+                        rank == 0 ? "node1" : "node2",
+                        new RankTimes(0.9 - 0.15 * rank, 0.1 + 0.1 * rank, 0, 0)))
+                .toList();
+        return new MpiJobStatus(
+                4,
+                List.of(),
+                "No other placement is clearly faster.",
+                ranks,
+                List.of(),
+                List.of(),
+                List.of(new MpiJobStatus.Link("node1", "node2", 4e7)),
+                0);
     }
 
     private static Verdict verdict(Optional<Destination> to) {

@@ -99,7 +99,7 @@ final class DecisionsModel {
                 r,
                 recommendations.program(r),
                 r.from() + " → " + r.to(),
-                "It " + r.cause(),
+                "It " + reason(r),
                 gain(r.gainSeconds()),
                 // A node plans with a min size, which is far too large for a small program.
                 Formats.bytes(program.map(ProcessSnapshot::residentBytes)
@@ -112,6 +112,15 @@ final class DecisionsModel {
                 done || moving ? "" : recommendations.whyOutdated(r).orElse(""),
                 program.flatMap(
                         known -> Objects.requireNonNull(cluster).access().refusalForProgramsOf(known.user())));
+    }
+
+    /** Returns the cause with the situation. A node of release 0.4 names only the cause. */
+    private static String reason(Recommendation r) {
+        return r.reasons().stream()
+                .filter(text -> text.startsWith(r.process() + " " + r.cause() + ": "))
+                .findFirst()
+                .map(text -> text.substring(text.indexOf(' ') + 1))
+                .orElse(r.cause());
     }
 
     private static String gain(double seconds) {
@@ -138,7 +147,7 @@ final class DecisionsModel {
             return "Waiting for information about the cluster…";
         }
         return AutomationText.commonLevel(cluster).orElse("").equals("full")
-                ? "No recommendations: nodes make useful moves automatically. Events lists these moves and their reasons."
+                ? "No recommendations: nodes make useful moves automatically."
                 : "No recommendations: no program would save 5 s or more on another node.";
     }
 }

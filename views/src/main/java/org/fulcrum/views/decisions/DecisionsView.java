@@ -23,12 +23,19 @@ import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.table.ListSync;
 import org.jspecify.annotations.Nullable;
 
-/** List of recommended moves. Enter or the Apply button orders a move. Space shows or hides its reasons. */
+/**
+ * The gains, the recommended moves and the automatic migrations. Enter or the Apply button orders a recommended move.
+ * Space shows or hides its reasons.
+ */
 public final class DecisionsView extends VBox implements Screen {
     private static final String KEYS = "Arrow keys choose, Enter applies, Space shows the reasons";
+    private static final double EMPTY_LIST_HEIGHT = 28;
+    private static final double ROW_HEIGHT = 56;
+    private static final int MAX_VISIBLE_ROWS = 3;
 
     private final SteadyRecommendations recommendations;
     private final RoomPane rooms;
+    private final HistoryPane history;
     private final DecisionsModel model;
     private final DecisionsController controller;
     private final ObservableList<Row> rows = FXCollections.observableArrayList();
@@ -45,8 +52,10 @@ public final class DecisionsView extends VBox implements Screen {
             ProgramCommands commands,
             JobCommands jobs,
             Notice.Board notices,
-            RoomPane rooms) {
-        super(12);
+            RoomPane rooms,
+            HistoryPane history) {
+        super(8);
+        this.history = history;
         this.rooms = rooms;
         this.recommendations = recommendations;
         model = new DecisionsModel(recommendations, commands);
@@ -63,7 +72,9 @@ public final class DecisionsView extends VBox implements Screen {
         held.setVisible(false);
         head.setAlignment(Pos.BASELINE_LEFT);
         prepareList();
-        getChildren().addAll(rooms, head, list, keys);
+        VBox.setVgrow(history, Priority.ALWAYS);
+        setMinHeight(0);
+        getChildren().addAll(history.gains(), rooms, head, list, keys, history);
         render();
     }
 
@@ -76,7 +87,7 @@ public final class DecisionsView extends VBox implements Screen {
             cell.hoverProperty().subscribe((before, over) -> hold());
             return cell;
         });
-        VBox.setVgrow(list, Priority.ALWAYS);
+        list.setMinHeight(EMPTY_LIST_HEIGHT);
         list.addEventFilter(KeyEvent.KEY_PRESSED, event -> {
             switch (event.getCode()) {
                 case ENTER -> runOnSelected(this::apply);
@@ -106,6 +117,7 @@ public final class DecisionsView extends VBox implements Screen {
     @Override
     public void show(SnapshotIndex cluster) {
         rooms.show(cluster);
+        history.refresh(cluster.snapshot().takenAt());
         model.apply(cluster);
         render();
         hold();
@@ -133,6 +145,8 @@ public final class DecisionsView extends VBox implements Screen {
         }
         select(selected == null ? null : selected.key());
         title.setText(latest.isEmpty() ? "Recommendations" : Formats.quantity(latest.size(), "recommendation"));
+        VBox.setVgrow(list, latest.stream().anyMatch(Row::expanded) ? Priority.ALWAYS : Priority.NEVER);
+        list.setPrefHeight(Math.max(EMPTY_LIST_HEIGHT, ROW_HEIGHT * Math.min(MAX_VISIBLE_ROWS, latest.size())));
         automationText.setText(model.automationText());
         emptyText.setText(model.emptyText());
         keys.setVisible(!latest.isEmpty());

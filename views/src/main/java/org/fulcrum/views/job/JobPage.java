@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Layer on top of the screens with the page of one job. The page follows the job to a new home, and shows its end. */
 public final class JobPage extends ModalLayer {
-    private static final double WIDTH = 900;
-    private static final double MAX_HEIGHT = 620;
+    private static final double WIDTH = 1_000;
+    private static final double MAX_HEIGHT = 760;
     private static final double MARGIN = 16;
     private static final int COMMAND_CHARACTERS = 80;
 
@@ -55,6 +55,7 @@ public final class JobPage extends ModalLayer {
 
     private final ZoneId zone;
     private final EventLog log;
+    private final MpiPane mpi;
     private final Label title = Controls.label("chooser-title");
     private final Label state = Controls.label("job-state");
     private final Label facts = Controls.paragraph("job-facts", "caption");
@@ -85,6 +86,7 @@ public final class JobPage extends ModalLayer {
         zone = clock.getZone();
         log = new EventLog(operator.archive(), Archive.EVENT_AGE, clock, fxThread, this::showMoves);
         signal = new SignalMenu(choice -> shown.ifPresent(job -> choice.send(job, operator.jobs(), notices, fxThread)));
+        mpi = new MpiPane(operator, clock, fxThread);
         storage = new StorageButtons(commands);
         newHome = Controls.button("job-new-home", "New home…", () -> {
             close();
@@ -154,6 +156,7 @@ public final class JobPage extends ModalLayer {
                         obstacle,
                         warnings,
                         parts,
+                        mpi,
                         membersTitle,
                         members,
                         Controls.label("section-title", "Moves"),
@@ -204,6 +207,7 @@ public final class JobPage extends ModalLayer {
         boolean isListed = cluster.jobs().job(job.id()).isPresent();
         title.setText(job.name());
         parts.show(job);
+        mpi.show(job, cluster.snapshot());
         membersTitle.setText(job.hasParts() ? "Processes of part " + job.partName() : "Processes");
         newHome.setText(job.hasParts() ? "New home for part " + job.partName() + "…" : "New home…");
         Optional<Activity> move = cluster.snapshot().activities().stream()

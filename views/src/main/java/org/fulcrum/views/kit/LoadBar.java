@@ -24,9 +24,11 @@ public final class LoadBar extends Region {
     private final Region fill = new Region();
     private final Region allocation = new Region();
     private final Region mark = new Region();
+    private final Region growth = new Region();
     private final double fullValue;
     private final double highThreshold;
-    private final double overThreshold;
+    private double overThreshold;
+    private double expected;
     private double value;
     private double allocated;
 
@@ -49,7 +51,9 @@ public final class LoadBar extends Region {
         mark.setManaged(false);
         allocation.getStyleClass().add("allocation");
         allocation.setManaged(false);
-        getChildren().addAll(allocation, fill, mark);
+        growth.getStyleClass().add("growth");
+        growth.setManaged(false);
+        getChildren().addAll(allocation, growth, fill, mark);
     }
 
     /**
@@ -70,6 +74,16 @@ public final class LoadBar extends Region {
         pseudoClassStateChanged(OVER, value >= overThreshold);
         pseudoClassStateChanged(HIGH, value >= highThreshold && value < overThreshold);
         requestLayout();
+    }
+
+    /**
+     * Shows a value with the value that is expected soon, and marks the threshold from which the bar is {@code :over}.
+     */
+    public void show(double newValue, double expectedValue, double threshold) {
+        expected = expectedValue;
+        overThreshold = threshold;
+        mark.setVisible(true);
+        show(newValue);
     }
 
     /** Shows behind the value how much Slurm has allocated. */
@@ -96,8 +110,11 @@ public final class LoadBar extends Region {
         double filledFraction = fullValue <= 0 ? 0 : Math.min(1, value / fullValue);
         allocation.resizeRelocate(
                 in.getLeft(), in.getTop(), snapSizeX(width * Math.min(1, allocated / fullValue)), height);
+        growth.resizeRelocate(
+                in.getLeft(), in.getTop(), expected > value ? snapSizeX(width * expected / fullValue) : 0, height);
+        growth.setVisible(expected > value);
         fill.resizeRelocate(in.getLeft(), in.getTop(), snapSizeX(width * filledFraction), height);
-        mark.resizeRelocate(snapPositionX(in.getLeft() + width * overThreshold / fullValue), 0, 1, getHeight());
+        mark.resizeRelocate(snapPositionX(in.getLeft() + width * overThreshold / fullValue), -2, 2, getHeight() + 4);
     }
 
     @Override

@@ -35,7 +35,8 @@ public enum Theme {
                         sheet("screens.css"),
                         sheet("panes.css"),
                         sheet("maintenance.css"),
-                        sheet("tasks.css"));
+                        sheet("tasks.css"),
+                        sheet("balancing.css"));
     }
 
     /** Returns the other theme. */

@@ -2,25 +2,22 @@ package org.fulcrum.views.map;
 
 import java.util.List;
 import org.fulcrum.views.map.cards.CardLayout;
-import org.fulcrum.views.map.cards.CardPool;
 import org.fulcrum.views.map.cards.NodeCard;
 import org.fulcrum.views.map.model.MapModel;
-import org.fulcrum.views.map.model.Zoom;
 
 /** Decides when the cards get another layout. */
 final class CardSizes {
     private static final double SCROLL_BAR_WIDTH = 16;
 
     private final MapModel model;
-    private final CardPool pool;
+
     private double minRoom = Double.MAX_VALUE;
-    private int maxChips;
+
     private List<Object> cause = List.of();
     private CardLayout layout = CardLayout.of(List.of(), 0, 0, 0, false);
 
-    CardSizes(MapModel model, CardPool pool) {
+    CardSizes(MapModel model) {
         this.model = model;
-        this.pool = pool;
     }
 
     /** Sets the width of the map that the columns must fit. */
@@ -32,24 +29,20 @@ final class CardSizes {
         return layout;
     }
 
-    /** Under the pointer, only another width, other nodes, or a card that overflows change the layout. */
+    /** Under the pointer, only another width or other nodes change the layout. */
     CardLayout update(double width, double height) {
         List<Integer> lanes =
                 model.lanes().stream().map(lane -> lane.cards().size()).toList();
-        boolean isSmall = model.cards().size() <= Zoom.MAX_CARDS;
-        int chips = isSmall && model.drag().isEmpty() ? pool.maxChipsOfACard() : 0;
-        maxChips = model.hasFirstReports() && model.drag().isEmpty() ? chips : Math.max(maxChips, chips);
         List<Object> latestCause = List.of(lanes, width);
-        if (!model.isHeld() || !latestCause.equals(cause) || chips > layout.chipRows() * layout.chipColumns()) {
+        if (!model.isHeld() || !latestCause.equals(cause)) {
             cause = latestCause;
-            CardLayout full = CardLayout.of(
+            layout = CardLayout.of(
                     lanes,
                     Math.min(width, minRoom - SCROLL_BAR_WIDTH) - 2 * CardLayout.GAP,
                     height - 2 * CardLayout.GAP,
                     NodeCard.frameHeight(
                             model.cards().stream().anyMatch(card -> card.slurm().isPresent())),
                     model.hasFixedCards());
-            layout = isSmall ? full.forChips(maxChips) : full;
         }
         return layout;
     }

@@ -47,7 +47,7 @@ final class MapLines extends Pane {
     /** Most migrations are too short to be seen, so an arrow stays for this time after the end. */
     private static final long STAY_MILLIS = 5_000;
 
-    private static final int CAUSE_CHARACTERS = 40;
+    private static final int CAUSE_CHARACTERS = 44;
     private static final javafx.util.Duration TRAVEL_TIME = javafx.util.Duration.millis(1_200);
 
     /** Distance of the ends of a line from the lower edge of a card, where the card has no chips. In pixels. */

@@ -106,7 +106,7 @@ public final class MapView extends StackPane {
         this.palette = palette;
         this.clock = clock;
         pool = new CardPool(model, this::newCard, this::newChip, this::newJobChip);
-        sizes = new CardSizes(model, pool);
+        sizes = new CardSizes(model);
         focus = new MapFocus(model, pool);
         jobMenu = new JobMenu(model, controller.moves(), commands);
         openJob = new OpenJobPanel(model, commands.jobs(), this::newMemberChip);

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.fulcrum.runtime.api.NodeSample;
 
 /**
- * One figure of a node during the last hour. Times without a value separate the curves, so gaps stay visible.
+ * One figure of a node during a period. Times without a value separate the curves, so gaps stay visible.
  *
  * @param curves runs of points without a gap, oldest first
  */
@@ -23,20 +23,23 @@ record ChartSeries(List<List<Point>> curves) {
     /**
      * One value.
      *
-     * @param position time of the value: 0 is one hour ago, 1 is now
+     * @param position time of the value: 0 is the start of the period, 1 its end
      * @param value the figure in its own unit
      */
     record Point(double position, double value) {}
 
     /** Reads one figure from samples. A negative figure means unknown. */
-    static ChartSeries of(List<NodeSample> samples, ToDoubleFunction<NodeSample> figure, Instant now) {
+    static ChartSeries of(
+            List<NodeSample> samples, ToDoubleFunction<NodeSample> figure, ChartPeriod period, Instant now) {
         double maxStep = Math.min(MAX_STEP_MILLIS, GAP_INTERVALS * usualInterval(samples));
         List<List<Point>> curves = new ArrayList<>();
         boolean connected = false;
         for (int i = 0; i < samples.size(); i++) {
-            double position = position(samples.get(i).time(), now);
+            // The clock of a node may be ahead, which counts as now.
+            double position = period.position(
+                    samples.get(i).time().isAfter(now) ? now : samples.get(i).time());
             double value = figure.applyAsDouble(samples.get(i));
-            boolean known = position >= 0 && value >= 0;
+            boolean known = position >= 0 && position <= 1 && value >= 0;
             if (known) {
                 if (!connected || millisBefore(samples, i) > maxStep) {
                     curves.add(new ArrayList<>());
@@ -46,13 +49,6 @@ record ChartSeries(List<List<Point>> curves) {
             connected = known;
         }
         return new ChartSeries(curves);
-    }
-
-    /**
-     * Returns the position of a time; negative before the last hour. A node's clock may be ahead, which counts as now.
-     */
-    static double position(Instant time, Instant now) {
-        return Math.min(1, 1 - (double) Duration.between(time, now).toMillis() / NodeHistory.PERIOD.toMillis());
     }
 
     private static double usualInterval(List<NodeSample> samples) {

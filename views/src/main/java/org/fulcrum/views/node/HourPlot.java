@@ -25,7 +25,7 @@ final class HourPlot extends Region {
     /**
      * An event on the time axis.
      *
-     * @param position time of the event: 0 is one hour ago, 1 is now
+     * @param position time of the event: 0 is the start of the period, 1 its end
      * @param tone severity of the event
      * @param text text of the tooltip
      */

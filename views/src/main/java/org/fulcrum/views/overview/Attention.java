@@ -60,6 +60,7 @@ final class Attention {
         DRAIN,
         UNPROTECTED,
         DRAINED,
+        OVERLOAD,
         SITE,
         STORED,
         RECOMMENDATION
@@ -146,6 +147,7 @@ final class Attention {
         if (!cluster.jobs().withFailedCheckpoints().isEmpty()) {
             all.put(idOf(Kind.UNPROTECTED, "jobs"), () -> unprotected(cluster));
         }
+        new LoadRows(cluster, commands).addTo(all);
         cluster.snapshot().sites().stream()
                 .filter(Attention::isSilent)
                 .forEach(site ->

@@ -170,7 +170,7 @@ final class AttentionList extends VBox {
             return switch (kind) {
                 case LOST -> Feather.X_OCTAGON;
                 case DEAD -> Feather.SERVER;
-                case MEMORY -> Feather.ALERT_TRIANGLE;
+                case MEMORY, OVERLOAD -> Feather.ALERT_TRIANGLE;
                 case REBOOT -> Feather.REFRESH_CW;
                 case HANDOVER -> Feather.CLOCK;
                 case BLOCKED -> Feather.ANCHOR;

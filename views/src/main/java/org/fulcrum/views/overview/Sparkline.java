@@ -12,9 +12,11 @@ import javafx.scene.shape.Path;
 import javafx.scene.shape.PathElement;
 import org.fulcrum.runtime.api.ClusterSample;
 
-/** A small chart of the last hour, without axes. The scale begins at 0, and times without samples stay empty. */
+/**
+ * A small chart without axes, whose samples fill its width. The scale begins at 0, and times without samples stay
+ * empty.
+ */
 final class Sparkline extends Region {
-    private static final Duration SPAN = Duration.ofHours(1);
 
     /** Samples that are farther apart are not connected. */
     private static final Duration MAX_GAP = Duration.ofMinutes(2);
@@ -45,12 +47,17 @@ final class Sparkline extends Region {
         double max = Math.max(
                 Double.MIN_NORMAL, samples.stream().mapToDouble(value).max().orElse(0));
         List<PathElement> steps = new ArrayList<>();
-        Instant previous = Instant.EPOCH.minus(SPAN);
+        Instant previous = Instant.EPOCH;
         for (ClusterSample sample : samples) {
             double age =
                     (double) Duration.between(sample.time(), samples.getLast().time())
                                     .toMillis()
-                            / SPAN.toMillis();
+                            / Math.max(
+                                    1,
+                                    Duration.between(
+                                                    samples.getFirst().time(),
+                                                    samples.getLast().time())
+                                            .toMillis());
             double x = getWidth() * Math.max(0, 1 - age);
             double y = HEIGHT - 1 - (HEIGHT - 3) * Math.max(0, value.applyAsDouble(sample)) / max;
             steps.add(

@@ -19,6 +19,9 @@ public record PolicyChoice(String value, String name, String effect) {
      */
     public static final String AGGRESSIVENESS = "aggressiveness";
 
+    /** Name of the change whose value is a setting that returns to its default. */
+    static final String RESET = "reset";
+
     /** The values of {@link #AUTOMATION}. */
     static final List<PolicyChoice> AUTOMATION_CHOICES = List.of(
             new PolicyChoice("manual", "Manual", "Nodes only recommend moves. The Decisions screen lists them."),

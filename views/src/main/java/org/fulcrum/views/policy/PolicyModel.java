@@ -77,6 +77,13 @@ public final class PolicyModel {
         }
         String setting = proposal.get().setting();
         PolicyChoice choice = proposal.get().choice();
+        if (!setting.equals(PolicyChoice.AUTOMATION) && !setting.equals(PolicyChoice.AGGRESSIVENESS)) {
+            return (setting.equals(PolicyChoice.RESET)
+                            ? "Reset " + choice.value()
+                            : "Change " + setting + " to " + PlainText.of(choice.value()))
+                    + " on " + Formats.quantity(cluster.presentNodes().size(), "node") + "?\n" + choice.name() + ": "
+                    + choice.effect();
+        }
         int waiting = cluster.snapshot().recommendations().size();
         String now = !setting.equals(PolicyChoice.AUTOMATION)
                 ? ""
@@ -134,8 +141,8 @@ public final class PolicyModel {
     }
 
     /**
-     * Returns the value of {@link PolicyChoice#AUTOMATION} or {@link PolicyChoice#AGGRESSIVENESS}; empty before the
-     * first snapshot. If nobody has set the automation, returns the level that all nodes report, or else an empty text.
+     * Returns the value of a setting; empty before the first snapshot. If nobody has set the automation, returns the
+     * level that all nodes report, or else an empty text.
      */
     public String value(String setting) {
         if (setting.equals(PolicyChoice.AUTOMATION) && !isSet(setting)) {
@@ -144,9 +151,15 @@ public final class PolicyModel {
                     .orElse("");
         }
         return Optional.ofNullable(policy)
-                .map(p ->
-                        setting.equals(PolicyChoice.AUTOMATION) ? p.automation() : Integer.toString(p.aggressiveness()))
+                .map(p -> setting.equals(PolicyChoice.AGGRESSIVENESS)
+                        ? Integer.toString(p.aggressiveness())
+                        : p.settings().get(setting))
                 .orElse("");
+    }
+
+    /** Returns the value of a parameter, which may be its default; empty before the first snapshot. */
+    String valueOf(PolicyParameter parameter) {
+        return policy == null ? "" : parameter.valueIn(policy.settings(), policy.aggressiveness());
     }
 
     /** Returns whether a user has set a setting. If not, each node uses its own configuration. */
@@ -179,7 +192,7 @@ public final class PolicyModel {
                                 current.version());
     }
 
-    /** Returns the policy parameters that were set individually, without automation and aggressiveness. */
+    /** Returns the settings that this screen does not change, such as those about sites and forbidden names. */
     public Map<String, String> individualSettings() {
         Map<String, String> settings = new LinkedHashMap<>();
         if (policy != null) {
@@ -187,6 +200,7 @@ public final class PolicyModel {
         }
         settings.remove(PolicyChoice.AUTOMATION);
         settings.remove(PolicyChoice.AGGRESSIVENESS);
+        PolicyParameter.ALL.forEach(parameter -> settings.remove(parameter.name()));
         return settings;
     }
 }

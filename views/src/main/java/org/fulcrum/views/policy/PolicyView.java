@@ -35,12 +35,16 @@ public final class PolicyView extends ScrollPane implements Screen {
     private final Label lastChange = Controls.label("caption");
     private final FontIcon icon = new FontIcon(Feather.CHECK_CIRCLE);
     private final Label changeStatus = new Label("", icon);
-    private final Label individualSettingsTitle = Controls.label("section-title", "Parameters set individually");
+    private final Label individualSettingsTitle = Controls.label("section-title", "Sites and revocations");
+    private final ParameterGrid parameters;
+    private final ScheduleSettings schedules;
     private final GridPane individualSettings = new GridPane(16, 6);
 
     /** Creates a view that shows the model and sends user actions to the controller. */
-    public PolicyView(PolicyModel model, PolicyController controller) {
+    public PolicyView(PolicyModel model, PolicyController controller, ScheduleSettings schedules) {
         this.model = model;
+        this.schedules = schedules;
+        parameters = new ParameterGrid(model, this::propose);
         automation = new ChoiceList(
                 "Automation",
                 "Which moves the cluster makes automatically.",
@@ -94,6 +98,9 @@ public final class PolicyView extends ScrollPane implements Screen {
                 new StackPane(new VBox(4, reported, lastChange, refusal), confirmation),
                 choices,
                 changeStatus,
+                Controls.label("section-title", "Parameters"),
+                parameters,
+                schedules,
                 individualSettingsTitle,
                 individualSettings);
         Controls.collapseWhenHidden(changeStatus, individualSettingsTitle, individualSettings);
@@ -118,6 +125,7 @@ public final class PolicyView extends ScrollPane implements Screen {
     @Override
     public void show(SnapshotIndex cluster) {
         model.apply(cluster);
+        schedules.show(cluster);
     }
 
     private void render() {
@@ -129,6 +137,8 @@ public final class PolicyView extends ScrollPane implements Screen {
         refusal.setText(model.refusal().map(cause -> "A change " + cause + ".").orElse(""));
         automation.setDisable(model.refusal().isPresent());
         aggressiveness.setDisable(model.refusal().isPresent());
+        parameters.setDisable(model.refusal().isPresent());
+        parameters.render();
         lastChange.setText(model.lastChange());
         changeStatus.setText(model.statusText());
         changeStatus.setVisible(!model.statusText().isEmpty());
@@ -143,14 +153,14 @@ public final class PolicyView extends ScrollPane implements Screen {
         renderIndividualSettings(model.individualSettings());
     }
 
-    private void renderIndividualSettings(Map<String, String> parameters) {
+    private void renderIndividualSettings(Map<String, String> settings) {
         individualSettings.getChildren().clear();
-        parameters.forEach((name, value) -> {
+        settings.forEach((name, value) -> {
             Label caption = Controls.label("caption", PlainText.of(name));
             Label figure = Controls.label("figure", PlainText.of(value));
             individualSettings.addRow(individualSettings.getRowCount(), caption, figure);
         });
-        individualSettings.setVisible(!parameters.isEmpty());
-        individualSettingsTitle.setVisible(!parameters.isEmpty());
+        individualSettings.setVisible(!settings.isEmpty());
+        individualSettingsTitle.setVisible(!settings.isEmpty());
     }
 }

@@ -26,9 +26,13 @@ import org.fulcrum.views.kit.table.IndexedRows;
 import org.fulcrum.views.kit.table.SteadyTable;
 import org.jspecify.annotations.Nullable;
 
-/** Screen with a table of nodes against sites, and an editor for the order of sites on all or on the selected nodes. */
+/**
+ * Screen with a picture of the sites, a table of nodes against sites, and an editor for the order of sites on all or on
+ * the selected nodes.
+ */
 public final class PrioritiesView extends HBox implements Screen {
     private static final double SIDE_WIDTH = 340;
+    private static final double MIN_TABLE_HEIGHT = 120;
     private static final int MAX_PREVIEW_LINES = 4;
 
     private final Operator operator;
@@ -36,7 +40,7 @@ public final class PrioritiesView extends HBox implements Screen {
     private final Executor fxThread;
     private final SteadyTable<NodePartners> table = new SteadyTable<>("site-matrix", _ -> RowMark.NONE);
     private final Label placeholder = Controls.label("placeholder-text");
-    private final Label ownRanks = Controls.paragraph("own-ranks", "figure");
+    private final SitePicture picture;
     private final Label scope = Controls.label("section-title");
     private final Hyperlink allNodes = new Hyperlink("all nodes");
     private final Label hint = Controls.paragraph("partner-hint", "caption");
@@ -52,8 +56,9 @@ public final class PrioritiesView extends HBox implements Screen {
     private @Nullable SnapshotIndex cluster;
 
     /** Creates an empty screen. */
-    public PrioritiesView(Operator operator, Notice.Board notices, Executor fxThread) {
+    public PrioritiesView(Operator operator, SitePicture picture, Notice.Board notices, Executor fxThread) {
         super(16);
+        this.picture = picture;
         this.operator = operator;
         this.notices = notices;
         this.fxThread = fxThread;
@@ -64,15 +69,22 @@ public final class PrioritiesView extends HBox implements Screen {
         table.onSelection(this::render);
         addColumns();
         VBox.setVgrow(table, Priority.ALWAYS);
+        ScrollPane scroll = new ScrollPane(picture);
+        scroll.setFitToWidth(true);
+        scroll.setFocusTraversable(true);
+        scroll.setAccessibleText("who lends nodes to whom");
+        scroll.setMinHeight(0);
+        scroll.setPrefHeight(2 * MIN_TABLE_HEIGHT);
+        VBox.setVgrow(scroll, Priority.ALWAYS);
         VBox left = new VBox(
                 8,
+                Controls.label("section-title", "Who lends nodes to whom"),
+                scroll,
                 Controls.label("section-title", "Whose guests each node accepts"),
-                table,
-                Controls.label("section-title", "Rank of the local site elsewhere"),
-                ownRanks);
+                table);
         left.setMinSize(0, 0);
         setMinSize(0, 0);
-        table.setMinHeight(0);
+        table.setMinHeight(MIN_TABLE_HEIGHT);
         table.setPrefHeight(0);
         left.setPrefWidth(0);
         HBox.setHgrow(left, Priority.ALWAYS);
@@ -120,13 +132,7 @@ public final class PrioritiesView extends HBox implements Screen {
         }
         table.show(new IndexedRows<>(SiteMatrix.localNodes(latest), NodePartners::node));
         placeholder.setText(sites.isEmpty() ? "This cluster knows no other site." : "Asking the nodes…");
-        ownRanks.setText(
-                sites.isEmpty()
-                        ? ""
-                        : latest.snapshot().sites().stream()
-                                .filter(site -> !site.local())
-                                .map(site -> SiteMatrix.ownRank(latest, site))
-                                .collect(Collectors.joining("\n")));
+        picture.show(latest);
         render();
     }
 
@@ -177,7 +183,7 @@ public final class PrioritiesView extends HBox implements Screen {
         hint.setText(
                 refusal.map(cause -> "A change " + cause + ".")
                         .orElse(
-                                "Local programs always come first. Drag a site to change its rank. Select nodes to change only these."));
+                                "Local programs always come first. Drag a site to change its priority. Select nodes to change only these."));
         editor.show(draft);
         editor.setDisable(isLocked);
         isPublic.setSelected(draft.isPublic());

@@ -43,36 +43,34 @@ final class SiteMatrix {
         return guests;
     }
 
-    /** Returns the rank of a site on a node, and the number of its guests there. */
+    /** Returns the priority of a site on a node, and the number of its guests there. */
     static String cell(SnapshotIndex cluster, NodePartners node, String site) {
         int guests =
                 guestsBySite(cluster, node.node()).getOrDefault(site, List.of()).size();
         boolean isDetached = cluster.snapshot().sites().stream()
                 .anyMatch(known -> known.name().equals(site) && !known.attached());
-        return (isDetached ? "detached" : rank(node, site))
+        return (isDetached ? "detached" : priority(node, site))
                 + (guests == 0 ? "" : ", " + Formats.quantity(guests, "guest"));
     }
 
-    private static String rank(NodePartners node, String site) {
+    private static String priority(NodePartners node, String site) {
         int place = node.partners().indexOf(site);
-        return place >= 0 ? "rank " + (place + 1) : node.isPublic() ? "last" : "not accepted";
+        return place >= 0 ? "priority " + (place + 1) : node.isPublic() ? "last" : "not accepted";
     }
 
-    /** Returns how the nodes of another site rank the local site. */
-    static String ownRank(SnapshotIndex cluster, SiteSnapshot other) {
+    /** Returns the priority of the local site on the nodes of another site. */
+    static String ownPriority(SnapshotIndex cluster, SiteSnapshot other) {
         String local = cluster.localSite().orElse("");
-        Map<String, Long> ranks = cluster.nodes().stream()
+        Map<String, Long> counts = cluster.nodes().stream()
                 .filter(node -> node.site().equals(other.name()))
                 .flatMap(node -> cluster.partners(node.name()).stream())
-                .collect(Collectors.groupingBy(node -> rank(node, local), TreeMap::new, Collectors.counting()));
-        String text = !other.attached()
+                .collect(Collectors.groupingBy(node -> priority(node, local), TreeMap::new, Collectors.counting()));
+        return !other.attached()
                 ? "detached"
-                : ranks.isEmpty()
+                : counts.isEmpty()
                         ? "none of its nodes answers"
-                        : ranks.entrySet().stream()
+                        : counts.entrySet().stream()
                                 .map(e -> e.getKey() + " on " + Formats.quantity(e.getValue(), "node"))
-                                .collect(Collectors.joining(", "));
-        return other.name() + ": " + text + "; " + Formats.quantity(other.localProcessesThere(), "local program")
-                + " there";
+                                .collect(Collectors.joining(", ", local + " there: ", ""));
     }
 }

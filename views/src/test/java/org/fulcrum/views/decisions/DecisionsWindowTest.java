@@ -4,6 +4,7 @@ import static org.fulcrum.views.Windows.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import javafx.scene.Scene;
@@ -20,6 +21,7 @@ import org.fulcrum.views.Display;
 import org.fulcrum.views.ManualClock;
 import org.fulcrum.views.RecordedCommands;
 import org.fulcrum.views.Samples;
+import org.fulcrum.views.ScriptedArchive;
 import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.Windows;
 import org.fulcrum.views.kit.Theme;
@@ -53,8 +55,9 @@ class DecisionsWindowTest {
                 commands,
                 commands,
                 new Toasts(),
-                new RoomPane(new ScriptedJobs(), new Toasts(), Runnable::run));
-        Scene scene = new Scene(view, 1100, 420);
+                new RoomPane(new ScriptedJobs(), new Toasts(), Runnable::run),
+                new HistoryPane(new ScriptedArchive(), Clock.systemUTC(), Runnable::run));
+        Scene scene = new Scene(view, 1100, 600);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
         apply(snapshot(recommendation("n1", 7), recommendation("n2", 9)));

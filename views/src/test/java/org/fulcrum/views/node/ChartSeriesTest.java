@@ -3,6 +3,7 @@ package org.fulcrum.views.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.fulcrum.runtime.api.NodeSample;
 import org.fulcrum.views.Samples;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,13 @@ class ChartSeriesTest {
     }
 
     private static List<Integer> curveSizes(NodeSample... samples) {
-        return ChartSeries.of(List.of(samples), NodeSample::memoryStall, Samples.TAKEN_AT).curves().stream()
+        return ChartSeries.of(
+                        List.of(samples),
+                        NodeSample::memoryStall,
+                        ChartPeriod.covering(Stream.of(samples).map(NodeSample::time), Samples.TAKEN_AT),
+                        Samples.TAKEN_AT)
+                .curves()
+                .stream()
                 .map(List::size)
                 .toList();
     }
@@ -29,5 +36,18 @@ class ChartSeriesTest {
     @Test
     void samplesBeforeTheLastHourAreLeftOut() {
         assertEquals(List.of(2), curveSizes(sample(3_610, 0), sample(3_600, 0), sample(3_590, 0)));
+    }
+
+    @Test
+    void periodFitsTheSamplesAndZoomsAroundThePointer() {
+        ChartPeriod all = ChartPeriod.covering(
+                Stream.of(sample(240, 0).time(), sample(10, 0).time()), Samples.TAKEN_AT);
+        ChartPeriod half = all.zoomed(0.5, 0.25);
+
+        assertEquals(List.of(240_000L, 120_000L), List.of(all.millis(), half.millis()));
+        assertEquals(all.timeAt(0.25), half.timeAt(0.25));
+        assertEquals(60_000, all.zoomed(0.01, 1).millis());
+        assertEquals(all.start(), half.shifted(-5).within(all).start());
+        assertEquals(all, half.zoomed(9, 0).within(all));
     }
 }

@@ -7,17 +7,25 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import org.fulcrum.runtime.api.Access;
 import org.fulcrum.runtime.api.ClusterSnapshot;
 import org.fulcrum.runtime.api.NodeLoss;
+import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.ProcessSnapshot;
 import org.fulcrum.runtime.api.Recommendation;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
+import org.fulcrum.runtime.api.reboot.RebootProgress;
 import org.fulcrum.views.ClusterBuilder;
 import org.fulcrum.views.NodeBuilder;
 import org.fulcrum.views.Samples;
 import org.fulcrum.views.ScriptedJobs;
 import org.fulcrum.views.SlurmSamples;
 import org.fulcrum.views.decisions.SteadyRecommendations;
+import org.fulcrum.views.kit.data.ClusterDetails;
+import org.fulcrum.views.kit.data.NodeOutlook;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +41,44 @@ class AttentionTest {
     @Test
     void aHealthyClusterNeedsNoAttention() {
         assertEquals(0, find(Samples.cluster(Samples.process("n1", 7, "n2"))).count());
+    }
+
+    private List<String> texts(NodeSnapshot node, NodeOutlook outlook) {
+        ClusterSnapshot snapshot = new ClusterBuilder()
+                .nodes(node)
+                .processes(Samples.process("n1", 7, "n1"))
+                .build();
+        ClusterDetails details = new ClusterDetails(
+                Map.of(),
+                Access.UNKNOWN,
+                Map.of(),
+                Optional.empty(),
+                RebootProgress.NONE,
+                Map.of(),
+                List.of(),
+                Map.of("n1", outlook));
+        return attention.of(new SnapshotIndex(snapshot, details)).rows().stream()
+                .map(Attention.Row::text)
+                .toList();
+    }
+
+    @Test
+    void lastingOverloadNeedsAttentionAndNamesItsObstacle() {
+        NodeOutlook outlook = new NodeOutlook(0, Optional.of(new LoadOutlook("", "", "no other node has idle CPUs")));
+        assertEquals(List.of(), texts(new NodeBuilder("n1").processors(4, 24).build(), outlook));
+        assertEquals(
+                List.of("n1 wants 6.0 times its CPUs. Nothing moves: no other node has idle CPUs"),
+                texts(new NodeBuilder("n1").processors(4, 24).load(20).build(), outlook));
+    }
+
+    @Test
+    void growingMemoryNeedsAttentionBeforeItsThreshold() {
+        NodeSnapshot node = new NodeBuilder("n1").memoryUse(0.55).build();
+        Optional<LoadOutlook> answer = Optional.of(new LoadOutlook("n1:7", "n3", ""));
+        assertEquals(List.of(), texts(node, new NodeOutlook(0.001, answer)));
+        assertEquals(
+                List.of("n1 reaches its memory threshold in about 40 s. Next to leave: xz -T2 /srv/lib.tar, to n3"),
+                texts(node, new NodeOutlook(0.01, answer)));
     }
 
     @Test

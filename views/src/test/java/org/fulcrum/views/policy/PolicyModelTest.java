@@ -102,12 +102,13 @@ class PolicyModelTest {
     }
 
     @Test
-    void individualSettingsOmitAutomationAndAggressiveness() {
+    void individualSettingsOmitThoseThatTheScreenChanges() {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("automation", "full");
         settings.put("aggressiveness", "2");
         settings.put("memoryThreshold", "0.8");
+        settings.put("detached", "b");
         applySnapshot(new PolicySnapshot("full", 2, settings, 5, "root@n1", NOON));
-        assertEquals(Map.of("memoryThreshold", "0.8"), model.individualSettings());
+        assertEquals(Map.of("detached", "b"), model.individualSettings());
     }
 }

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Clock;
 import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import javafx.application.Platform;
 import javafx.scene.Scene;
 import javafx.scene.control.RadioButton;
+import javafx.scene.control.TextField;
 import javafx.scene.input.KeyCode;
 import javafx.stage.Stage;
 import org.fulcrum.runtime.api.OperatorException;
@@ -38,7 +40,10 @@ class PolicyWindowTest {
 
     @Start
     void start(Stage stage) {
-        PolicyView view = new PolicyView(model, new PolicyController(operator, model, Platform::runLater));
+        PolicyView view = new PolicyView(
+                model,
+                new PolicyController(operator, model, Platform::runLater),
+                new ScheduleSettings(operator, Clock.systemUTC(), Platform::runLater));
         Scene scene = new Scene(view, 1000, 560);
         Theme.LIGHT.apply(scene);
         Windows.open(stage, scene);
@@ -75,6 +80,26 @@ class PolicyWindowTest {
         until(() -> operator.policyRequests.size() == 1);
         assertEquals(
                 Map.of("automation", "partial"),
+                operator.policyRequests.getFirst().changes());
+    }
+
+    @Test
+    void parameterIsTypedAndConfirmedWithTheKeyboard(FxRobot robot) throws TimeoutException {
+        TextField field = robot.lookup("#parameter-memoryThreshold").queryAs(TextField.class);
+        assertEquals("0.9", field.getText());
+        robot.interact(() -> {
+            field.requestFocus();
+            field.selectAll();
+        });
+        robot.write("0.8").type(KeyCode.ENTER);
+        until(() -> robot.lookup("#policy-confirm").query().isFocused());
+        assertTrue(text(robot, "#policy-question").startsWith("Change memoryThreshold to 0.8 on 3 nodes?"));
+
+        robot.type(KeyCode.SPACE);
+
+        until(() -> operator.policyRequests.size() == 1);
+        assertEquals(
+                Map.of("memoryThreshold", "0.8"),
                 operator.policyRequests.getFirst().changes());
     }
 

@@ -236,7 +236,8 @@ class JobsAtDeskTest {
             Waits.until("n1 takes the guest", TIMEOUT, movesToN1);
             console.read("#flow-b", "1 guest here");
             console.press("#screen-sites");
-            console.read("#own-ranks", "b: rank 1 on 1 node");
+            console.read("#priority-b", "a there: priority 1 on 1 node");
+            console.read("#loan-a-b", "to 1 guest of b");
             console.drag("#partner-b", "#partner-public");
             console.drop();
             console.read("#partner-preview", "1 guest of b on n1 (n3:" + pid + ") must leave now.");

@@ -21,6 +21,7 @@ import org.fulcrum.runtime.api.reboot.RebootProgress;
  * @param slurm empty if the site has no Slurm
  * @param formerJobs the latest jobs that their nodes no longer list, by id
  * @param rooms the plans for waiting Slurm jobs, the latest first
+ * @param outlooks by node; steady nodes are left out
  */
 public record ClusterDetails(
         Map<String, HomeJobs> jobs,
@@ -29,7 +30,8 @@ public record ClusterDetails(
         Optional<SlurmOverview> slurm,
         RebootProgress reboot,
         Map<String, JobSnapshot> formerJobs,
-        List<RoomDecision> rooms) {
+        List<RoomDecision> rooms,
+        Map<String, NodeOutlook> outlooks) {
     /** The details before the first answer. */
     public static final ClusterDetails NONE = new ClusterDetails(Map.of(), Access.UNKNOWN, Map.of());
 
@@ -42,7 +44,7 @@ public record ClusterDetails(
 
     /** Creates the details of a site without Slurm and without a reboot. */
     public ClusterDetails(Map<String, HomeJobs> jobs, Access access, Map<String, NodePartners> partners) {
-        this(jobs, access, partners, Optional.empty(), RebootProgress.NONE, Map.of(), List.of());
+        this(jobs, access, partners, Optional.empty(), RebootProgress.NONE, Map.of(), List.of(), Map.of());
     }
 
     /** Returns the details of an earlier time, of which only the jobs are known. */

@@ -20,11 +20,13 @@ import org.fulcrum.runtime.api.MoveCost;
 import org.fulcrum.runtime.api.NodePartners;
 import org.fulcrum.runtime.api.NodeSnapshot;
 import org.fulcrum.runtime.api.SiteSnapshot;
+import org.fulcrum.runtime.api.balancing.LoadOutlook;
 import org.fulcrum.runtime.api.job.HomeJobs;
 import org.fulcrum.runtime.api.job.RoomDecision;
 import org.fulcrum.runtime.api.job.SlurmOverview;
 import org.fulcrum.runtime.api.operator.Operator;
 import org.fulcrum.runtime.api.reboot.RebootProgress;
+import org.fulcrum.runtime.api.request.NodeRequest;
 
 /**
  * Asks nodes for the {@link ClusterDetails}. A node is asked for its jobs when its processes, its guests or its
@@ -49,10 +51,16 @@ final class DetailsFetcher {
      */
     private static final int FASTER_FOR_SITE = 4;
 
+    /** Max number of nodes near a limit that are asked what they would do next. */
+    private static final int MAX_OUTLOOKS = 8;
+
     private final Operator operator;
     private final Map<String, Question> jobQuestions = new HashMap<>();
     private final Map<String, HomeJobs> jobs = new ConcurrentHashMap<>();
     private final FormerJobs formerJobs = new FormerJobs();
+    private final MemoryTrends trends = new MemoryTrends();
+    private final Map<String, Question> loadQuestions = new HashMap<>();
+    private final Map<String, LoadOutlook> loadAnswers = new ConcurrentHashMap<>();
     private final Question accessQuestion = new Question();
     private final Question partnersQuestion = new Question();
     private final Question slurmQuestion = new Question();
@@ -139,7 +147,46 @@ final class DetailsFetcher {
         SlurmIndex.askedNode(snapshot, jobs)
                 .ifPresent(node -> roomsQuestion.askIfDue(
                         now, interval, 0, () -> operator.jobs().rooms(node), answer -> rooms = answer));
-        return new ClusterDetails(jobs, access, partners, slurm, reboot, formerJobs.byId(), rooms);
+        return new ClusterDetails(
+                jobs,
+                access,
+                partners,
+                slurm,
+                reboot,
+                formerJobs.byId(),
+                rooms,
+                askForOutlooks(snapshot, now, interval / 2));
+    }
+
+    private Map<String, NodeOutlook> askForOutlooks(ClusterSnapshot snapshot, long now, long interval) {
+        Map<String, NodeOutlook> outlooks = new HashMap<>();
+        trends.update(snapshot).forEach((node, rate) -> outlooks.put(node, new NodeOutlook(rate, Optional.empty())));
+        double threshold = NodeOutlook.threshold(snapshot);
+        List<String> asked = snapshot.nodes().stream()
+                .filter(node -> jobQuestions.containsKey(node.name()) && node.ageMillis() < Freshness.SILENT_MILLIS)
+                .filter(node -> NodeOutlook.isOverloaded(node)
+                        || outlooks.getOrDefault(node.name(), NodeOutlook.NONE).nearsThreshold(node, threshold))
+                .map(NodeSnapshot::name)
+                .limit(MAX_OUTLOOKS)
+                .toList();
+        loadQuestions.keySet().retainAll(asked);
+        loadAnswers.keySet().retainAll(asked);
+        for (String node : asked) {
+            loadQuestions
+                    .computeIfAbsent(node, _ -> new Question())
+                    .askIfDue(
+                            now,
+                            interval,
+                            0,
+                            () -> operator.sendTo(node, new NodeRequest.ExplainLoad()),
+                            answer -> loadAnswers.put(node, answer));
+            outlooks.put(
+                    node,
+                    new NodeOutlook(
+                            outlooks.getOrDefault(node, NodeOutlook.NONE).memoryPerSecond(),
+                            Optional.ofNullable(loadAnswers.get(node))));
+        }
+        return outlooks;
     }
 
     private void askForSlurm(ClusterSnapshot snapshot, long now, long interval) {

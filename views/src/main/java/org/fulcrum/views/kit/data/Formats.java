@@ -76,9 +76,9 @@ public final class Formats {
         return seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
     }
 
-    /** Returns the name of a job, or else its short command. */
+    /** Returns the name of a job, or else its program with the arguments, but without launchers and interpreters. */
     public static String job(String name, String command) {
-        return name.isEmpty() ? program(command, JOB_CHARACTERS) : PlainText.of(name);
+        return name.isEmpty() ? program(ProgramName.of(command), JOB_CHARACTERS) : PlainText.of(name);
     }
 
     /** Returns the name of a job with its user, such as {@code job slurm/12 render (ann)}. */
@@ -186,7 +186,7 @@ public final class Formats {
     public static String shortCommand(String command, int limit) {
         String line = withoutDirectory(command.strip(), 0);
         int end = line.indexOf(' ');
-        if (end > 0 && isInterpreter(line, end)) {
+        if (end > 0 && isInterpreter(line.substring(0, end))) {
             line = withoutScriptDirectory(line, end + 1);
         }
         // Escaping never shortens a text, so the part after the limit is not needed.
@@ -194,9 +194,9 @@ public final class Formats {
         return plain.length() <= limit ? plain : plain.substring(0, Math.max(1, limit - 1)) + "…";
     }
 
-    /** Returns whether the first {@code end} characters are the name of an interpreter, with or without a version. */
-    private static boolean isInterpreter(String line, int end) {
-        int nameEnd = end;
+    /** Returns whether a word is the name of an interpreter, with or without a version. */
+    static boolean isInterpreter(String line) {
+        int nameEnd = line.length();
         while (nameEnd > 0 && (Character.isDigit(line.charAt(nameEnd - 1)) || line.charAt(nameEnd - 1) == '.')) {
             nameEnd--;
         }

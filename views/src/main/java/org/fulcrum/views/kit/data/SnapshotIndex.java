@@ -225,6 +225,11 @@ public final class SnapshotIndex {
         return details.rooms();
     }
 
+    /** Returns where the load of a node is heading. */
+    public NodeOutlook outlook(String node) {
+        return details.outlooks().getOrDefault(node, NodeOutlook.NONE);
+    }
+
     public SlurmIndex slurm() {
         return slurm;
     }

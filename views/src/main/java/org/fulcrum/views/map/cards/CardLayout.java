@@ -3,8 +3,8 @@ package org.fulcrum.views.map.cards;
 import java.util.List;
 
 /**
- * The sizes of the cards. They follow from the room, the number of nodes, and the most chips that a card has had. So
- * programs that come and go change nothing. Does not use JavaFX.
+ * The sizes of the cards. They follow from the room and the number of nodes. So programs that come and go change
+ * nothing. Does not use JavaFX.
  *
  * @param columns number of cards side by side
  * @param chipColumns number of chips side by side on a card
@@ -56,15 +56,6 @@ public record CardLayout(int columns, int chipColumns, int chipRows, boolean has
         return withoutFigures >= MIN_CHIP_ROWS
                 ? new CardLayout(columns, chipColumns, withoutFigures, true)
                 : new CardLayout(columns, chipColumns, isFixed ? SCROLLED_CHIP_ROWS : MIN_CHIP_ROWS, false);
-    }
-
-    /** Returns this layout with only one row more than a number of chips needs, so that cards are not mostly empty. */
-    public CardLayout forChips(int chips) {
-        return new CardLayout(
-                columns,
-                chipColumns,
-                Math.min(chipRows, Math.max(MIN_CHIP_ROWS, Math.ceilDiv(chips + 1, chipColumns))),
-                hasShortHeaders);
     }
 
     private static int chipRows(double height) {

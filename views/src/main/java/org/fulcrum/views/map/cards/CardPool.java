@@ -109,16 +109,6 @@ public final class CardPool {
         return control;
     }
 
-    /** Returns the number of chips of the fullest card. */
-    public int maxChipsOfACard() {
-        return model.shown().stream()
-                .flatMapToInt(cluster -> model.cards().stream()
-                        .mapToInt(card -> subjects(card, cluster.jobs()).size()
-                                + cluster.slurm().unmanagedOn(card.name()).size()))
-                .max()
-                .orElse(0);
-    }
-
     /** Returns what gets a chip. The total of a job stands for those of its processes that run at home. */
     private static List<ProcessSnapshot> subjects(MapCard card, JobIndex jobs) {
         List<ProcessSnapshot> subjects = new ArrayList<>();

@@ -6,7 +6,7 @@ import javafx.scene.layout.Pane;
 import javafx.scene.layout.Region;
 import org.fulcrum.views.kit.table.ListSync;
 
-/** The places for chips on a card, column by column. */
+/** The places for chips on a card, column by column. The columns in use share the width. */
 final class ChipArea extends Pane {
     private static final double GAP = 2;
 
@@ -51,7 +51,8 @@ final class ChipArea extends Pane {
 
     @Override
     protected void layoutChildren() {
-        double width = Math.floor((getWidth() + COLUMN_GAP) / columns - COLUMN_GAP);
+        int usedColumns = Math.max(1, Math.ceilDiv(places.size(), rows));
+        double width = Math.floor((getWidth() + COLUMN_GAP) / usedColumns - COLUMN_GAP);
         for (int i = 0; i < places.size(); i++) {
             int column = i / rows;
             double top = i % rows * ROW_HEIGHT;

@@ -30,6 +30,7 @@ import org.fulcrum.views.kit.data.Formats;
 import org.fulcrum.views.kit.data.Freshness;
 import org.fulcrum.views.kit.data.HomePalette;
 import org.fulcrum.views.kit.data.LocalSite;
+import org.fulcrum.views.kit.data.NodeOutlook;
 import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.kit.data.SwitchOff;
@@ -169,6 +170,10 @@ public final class NodeCard extends VBox implements NodeControl {
                         : card.processes().isEmpty() && cluster.omittedCount(node) == 0 ? "No program runs here" : "");
         rebootNote.setText(cluster.rebootStage(name)
                 .map(stage -> stage == RebootStage.WAITING ? "waits for its reboot" : "rolling reboot")
+                .or(() -> Optional.of(cluster.outlook(name))
+                        .filter(outlook -> outlook.nearsThreshold(node, NodeOutlook.threshold(cluster.snapshot())))
+                        .flatMap(outlook -> outlook.nextToLeave(cluster.snapshot()))
+                        .map(next -> "next to leave: " + next))
                 .orElse(""));
         List.of(facts, chips, footer).forEach(part -> part.setVisible(!card.isAbsent()));
         maintain.setVisible(takesOrders && !card.isAbsent() && LocalSite.contains(cluster, node));

@@ -20,6 +20,8 @@ import org.fulcrum.views.kit.LoadBar;
 import org.fulcrum.views.kit.PressureLabel;
 import org.fulcrum.views.kit.Term;
 import org.fulcrum.views.kit.data.Formats;
+import org.fulcrum.views.kit.data.LocalSite;
+import org.fulcrum.views.kit.data.NodeOutlook;
 import org.fulcrum.views.kit.data.SlurmText;
 import org.fulcrum.views.kit.data.SnapshotIndex;
 import org.fulcrum.views.map.model.MapCard;
@@ -92,8 +94,15 @@ final class NodeFacts extends GridPane {
         guests.setText(NodeText.guests(node, cluster.omittedCount(node)));
         demand.show(node.demandPerCpu());
         demandFigure.setText(NodeText.demand(node));
-        memory.show(node.memoryUsedFraction());
-        memoryFigure.setText(NodeText.memory(node));
+        NodeOutlook outlook = cluster.outlook(node.name());
+        if (LocalSite.contains(cluster, node)) {
+            memory.show(
+                    node.memoryUsedFraction(), outlook.expectedUse(node), NodeOutlook.threshold(cluster.snapshot()));
+        } else {
+            memory.show(node.memoryUsedFraction()); // another site has its own threshold
+        }
+        memoryFigure.setText((outlook.memoryPerSecond() == 0 ? "" : outlook.memoryPerSecond() > 0 ? "↗ " : "↘ ")
+                + NodeText.memory(node));
         // The pressure is an average of 10 s, and stays high for a while on a node that has become idle.
         cpuPressure.show(node.cpuPressurePercent(), node.demandPerCpu() >= LoadBar.BUSY);
         memoryPressure.show(node.memoryPressurePercent());

@@ -58,6 +58,7 @@ public final class NodeText {
         lines.add(String.format(
                 Locale.ROOT, "wanted now: %.2f CPUs; load of the last minute: %.2f", node.demand(), node.load()));
         lines.add("memory: " + memory(node) + " used, " + memoryStall(node));
+        lines.add("the mark in the bar is the memory threshold; the dashed part is the expected growth of one minute");
         cluster.inSlurm(node).ifPresent(slurm -> lines.add("Slurm: " + SlurmText.line(slurm)));
         if (!node.cpu().level().isEmpty()) {
             lines.add("instructions: " + node.cpu().level());

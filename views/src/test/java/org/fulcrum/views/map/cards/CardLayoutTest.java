@@ -25,13 +25,6 @@ class CardLayoutTest {
     }
 
     @Test
-    void cardsHaveOneFreeRowButNoMoreThanFit() {
-        CardLayout layout = CardLayout.of(List.of(3), 1200, 560, FRAME, false);
-        assertEquals(4, layout.forChips(3).chipRows());
-        assertEquals(layout, layout.forChips(30));
-    }
-
-    @Test
     void wideCardsHaveTwoColumnsOfChips() {
         assertEquals(2, CardLayout.of(List.of(2), 1200, 560, FRAME, false).chipColumns());
         assertEquals(1, CardLayout.of(List.of(3), 1200, 560, FRAME, false).chipColumns());
