@@ -9,7 +9,7 @@ Live migration, checkpoint/restart and load balancing for Linux and MPI jobs.
 
 $(<"$repository/runtime/daemon/src/main/resources/org/fulcrum/runtime/cli/verbs.txt")
 
-  demo      start three nodes on this machine, with jobs and the console
+  demo      start three nodes on this machine, and watch them balance themselves
   test      run the quick tests; test --all runs all of them
   lab up    start a virtual cluster; lab --help has the other actions
   bench     run benchmarks beside their baselines

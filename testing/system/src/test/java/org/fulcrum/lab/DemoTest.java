@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,10 +20,11 @@ import org.junit.jupiter.api.Test;
 /** Runs the demo to its end, and ends it in the way in which users often end it. */
 @Tag("lab")
 @Tag("packaging.demo")
+@MeasuresLoad
 class DemoTest {
     private static final String LAB = "t-demo";
     private static final Duration END_TIMEOUT = Duration.ofMinutes(2);
-    private static final String STARTED_MESSAGE = "python3 counts";
+    private static final String STARTED_MESSAGE = "1. An MPI job starts";
 
     /**
      * The test kills {@code script}, which provides the terminal. The kernel then closes the terminal, as it does when
@@ -54,7 +56,36 @@ class DemoTest {
     }
 
     @Test
-    void wholeDemoSucceedsWithoutAWarningWithOnlyItsOwnPackages() throws IOException {
+    void clusterBalancesItselfInFourScenes() throws IOException {
+        String output = play();
+
+        assertTrue(
+                output.matches(
+                        "(?s).*== 1\\. .*from n1 to n2.*; measured [0-9].*== 2\\. .*n1 used \\d+ % of its memory.*== 3\\. .*a guest from site physics.*== 4\\. .*"),
+                output);
+        assertTrue(output.strip().endsWith("./fulcrum demo reboot, and ./fulcrum demo crash"), output);
+    }
+
+    @Test
+    @SecondTier
+    void jobsOutliveTheRebootOfTheirNodes() throws IOException {
+        String output = play("reboot");
+
+        assertTrue(
+                output.matches("(?s).*the same workers continue.*ends without an error:\n[^\n]* errors=0\n.*"), output);
+    }
+
+    @Test
+    @SecondTier
+    void protectedJobSurvivesAPowerFailure() throws IOException {
+        String output = play("crash");
+
+        assertTrue(output.matches("(?s).*n3 has lost its power.*step 12: the sum is 78\n[^\n]* errors=0\n.*"), output);
+        assertTrue(output.contains("as if it had run once:\nstep 1: "), output);
+    }
+
+    /** Returns the output of a demo, which must succeed without a warning, and with only its own packages. */
+    private static String play(String... story) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                         "testing/runner/listed-programs.py",
                         "packaging/apt-packages.txt",
@@ -64,13 +95,13 @@ class DemoTest {
                         "--once")
                 .directory(Checkout.own().toFile())
                 .redirectErrorStream(true);
+        builder.command().addAll(List.of(story));
         builder.environment().keySet().removeAll(List.of("DISPLAY", "SHELL"));
         builder.environment().put("FULCRUM_LAB", LAB);
         builder.environment().put("FULCRUM_JAVA_HOME", System.getProperty("java.home"));
         String output = Lab.awaitResult(builder.start(), Duration.ofMinutes(8)).requireSuccess();
-        assertTrue(output.matches("(?s).*n3 has lost its power.*step 12: the sum is 78\n[^\n]* errors=0\n.*"), output);
-        assertTrue(output.contains("as if it had run once:\nstep 1: "), output);
         assertFalse(output.matches("(?is).*(warning:|not found|has not stored).*"), output);
+        return output;
     }
 
     /** Returns all processes of this machine whose environment contains the lab's name. */

@@ -36,8 +36,8 @@ class ReadmeTest {
     }
 
     @Test
-    void animationLoopsAndShowsEachPictureLongEnough() throws IOException {
-        assertTrue(Files.readString(REPOSITORY.resolve("README.md")).contains("(docs/reboot.gif)"));
-        Animation.assertPlaysEndlessly(REPOSITORY.resolve("docs/reboot.gif"));
+    void filmLoopsAndIsShortAndSmall() throws IOException {
+        assertTrue(Files.readString(REPOSITORY.resolve("README.md")).contains("(docs/balancing.gif)"));
+        Film.assertFitsTheReadme(REPOSITORY.resolve("docs/balancing.gif"));
     }
 }

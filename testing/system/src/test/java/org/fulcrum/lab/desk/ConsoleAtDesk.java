@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.Waits;
 
@@ -152,6 +153,20 @@ public final class ConsoleAtDesk implements AutoCloseable {
             picture(PICTURES.resolve("real-" + name + theme + ".png"));
             shortcut("T");
         }
+    }
+
+    /** Films the window during some steps. The film shows them in the given time, which the shot takes at least. */
+    void shoot(String caption, int seconds, Runnable steps) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        send("shot", caption, Integer.toString(seconds));
+        steps.run();
+        LockSupport.parkNanos(end - System.nanoTime());
+        send("cut");
+    }
+
+    /** Saves the shots as a GIF file. */
+    void writeFilm(Path file) {
+        send("film", file.toAbsolutePath().toString());
     }
 
     private String send(String... words) {

@@ -39,6 +39,7 @@ final class ConsoleRobot {
     private static final int TIMEOUT_SECONDS = 60;
 
     private final FxRobot robot = new FxRobot();
+    private final Camera camera = new Camera();
 
     private ConsoleRobot() {}
 
@@ -126,6 +127,10 @@ final class ConsoleRobot {
                 return awaitText(words.get(1), words.get(2));
             }
             case "picture" -> picture(Path.of(words.get(1)));
+            case "shot" -> robot.interact(() -> camera.begin(words.get(1), Double.parseDouble(words.get(2))));
+            case "cut" -> robot.interact(camera::pause);
+            case "film" ->
+                WaitForAsyncUtils.waitForAsyncFx(1_000L * TIMEOUT_SECONDS, () -> camera.write(Path.of(words.get(1))));
             default -> throw new IllegalArgumentException(words.getFirst());
         }
         return "";
