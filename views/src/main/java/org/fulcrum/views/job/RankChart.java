@@ -55,7 +55,7 @@ final class RankChart extends Region {
         setAccessibleHelp("The arrow keys choose a rank");
         drawing.setManaged(false);
         getChildren().add(drawing);
-        layoutBoundsProperty().subscribe(this::draw);
+        layoutBoundsProperty().subscribe(_ -> draw());
         setOnMouseMoved(event -> layout.bars().stream()
                 .filter(bar -> bar.row() == (int) (event.getY() / rowHeight())
                         && event.getX() >= bar.x()

@@ -18,7 +18,7 @@ import org.fulcrum.views.kit.data.NameOrder;
  */
 record RankLayout(List<Bar> bars, double step, int rows) {
     private static final double MIN_STEP = 4;
-    private static final double MAX_STEP = 56;
+    private static final double MAX_STEP = 90;
     private static final int MAX_ROWS = 5;
 
     /** The bar of a rank. {@code x} is its left edge. */
