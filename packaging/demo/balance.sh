@@ -69,7 +69,8 @@ mpi_job_spreads() {
   sleep "$reading_seconds"
   on n1 fulcrum policy automation=full >/dev/null
   await_decision "$plan" 'the MPI job has not spread'
-  speedup=$(show_decision "$plan" | tee /dev/stderr | sed -n 's/.*; measured \([0-9]*\.[0-9]*\).*/\1/p')
+  show_decision "$plan"
+  speedup=$(decision "$plan" | sed -n 's/.*; measured \([0-9]*\.[0-9]*\).*/\1/p')
   [ -n "$speedup" ] || die 'the speed of the MPI job was not measured'
   if awk "BEGIN { exit !($speedup > 1.05) }"; then
     caption decisions "1. The MPI job now runs $speedup times as fast"
