@@ -34,7 +34,7 @@ abstract class ScheduleSite extends SlurmSite {
     /** Leaves one job with one CPU on each node. Each job prints its first and its last node when it is told to end. */
     final BatchJob fragment() throws IOException {
         // The files of earlier jobs would give each migration a warning.
-        lab.nodes().forEach(node -> BatchJob.shell(lab, node, "rm -f /tmp/note*"));
+        lab.nodes().forEach(node -> BatchJob.shell(lab, node, "rm -rf /tmp/note* /tmp/ompi.*"));
         BatchJob first = new BatchJob(lab, "-t 300 --mem 50", BatchJob.PAUSE);
         first.submit("--array 1-$(sinfo -h -o %C | cut -d/ -f2) -J small -t 300 --mem 50 -o small-%a.out"
                 + " --wrap 'a=$(hostname); until [ -e go ]; do sleep 0.2; done; echo $a $(hostname)'");
