@@ -4,6 +4,7 @@ import static org.fulcrum.runtime.abi.StatLayout.S_IFMT;
 import static org.fulcrum.runtime.abi.StatLayout.S_IFREG;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.fulcrum.runtime.job.protection.Observation.Fact;
 import org.fulcrum.runtime.linux.agent.FileStatus;
@@ -36,14 +37,32 @@ final class FileHistory {
                 || next.modifiedNanos() != last.modifiedNanos()
                 || last.commits() != 0 && next.commits() > last.commits();
         boolean isByOther = next.has(Fact.OTHER_WRITER) || isFirstInLog && differs && !isOpen();
-        if (isByOther && hasContent && sizesByOthers.size() < MAX_OTHER_WRITES) {
-            sizesByOthers = Stream.concat(sizesByOthers.stream(), Stream.of(next.size()))
-                    .toList();
+        if (endsLastWriteByOther(next)) {
+            sizesByOthers = withSize(sizesByOthers.subList(0, sizesByOthers.size() - 1), next);
+        } else if (isByOther && hasContent && sizesByOthers.size() < MAX_OTHER_WRITES) {
+            sizesByOthers = withSize(sizesByOthers, next);
         }
         isWritten |= next.has(Fact.WRITTEN) || differs && isOpen() && !isByOther;
         isShareable |= next.has(Fact.SHAREABLE);
         hasHadBytes |= next.size() > 0;
         last = next;
+    }
+
+    private static List<Long> withSize(List<Long> sizes, Observation next) {
+        return Stream.concat(sizes.stream(), Stream.of(next.size())).toList();
+    }
+
+    /**
+     * A write sets the file's time before its size, and may wait for the disk in between. So the guard can see one
+     * write twice. Times in whole seconds, as on Lustre, cannot tell two writes apart.
+     */
+    private boolean endsLastWriteByOther(Observation next) {
+        return last.has(Fact.OTHER_WRITER)
+                && !sizesByOthers.isEmpty()
+                && sizesByOthers.getLast() == last.size()
+                && next.size() > last.size()
+                && next.modifiedNanos() == last.modifiedNanos()
+                && next.modifiedNanos() % TimeUnit.SECONDS.toNanos(1) != 0;
     }
 
     /** Notes a record that a rollback must undo. Saved content includes the earlier writes of others. */
