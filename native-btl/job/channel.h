@@ -1,5 +1,5 @@
 /*
- * The connection between fulcrum-run and the fulcrum-job that runs its program on another node (docs/engineers/protocols.md,
+ * The connection between fulcrum-run and the fulcrum-job that runs its program on another node (runtime/cluster/protocols.md,
  * "Remote starts"). Any thread may send. Only one thread may receive.
  */
 #ifndef FULCRUM_CHANNEL_H

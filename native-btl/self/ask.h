@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-/* Max length of a line in an answer, in bytes. The node respects this limit (docs/engineers/protocols.md, "Self-service"). */
+/* Max length of a line in an answer, in bytes. The node respects this limit (runtime/cluster/protocols.md, "Self-service"). */
 #define ASK_MAX_ANSWER_BYTES 4096
 
 /* The process that the request concerns: the calling process or its parent. */

@@ -1,6 +1,6 @@
 /*
  * A connection to the node of this machine. The client sends one line of JSON and receives one or more lines of JSON
- * (docs/engineers/protocols.md, "The local socket"). These functions have no global state and install no signal handlers. No open
+ * (runtime/cluster/protocols.md, "The local socket"). These functions have no global state and install no signal handlers. No open
  * connection survives an execve(2).
  */
 #ifndef FULCRUM_CONVERSATION_H

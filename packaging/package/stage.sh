@@ -49,7 +49,8 @@ stage_node() {
     sed '/^# FALLBACK/r /dev/stdin' "$repository/packaging/slurm/stand-in.sh" |
     install -m 755 /dev/stdin "$usr/share/fulcrum/slurm/stand-in"
   mkdir -p "$usr/share/doc/$package"
-  (cd "$repository" && tar -c docs SECURITY.md {postal,native-btl/openmpi}/README.md testing/bench/results/*.md \
+  (cd "$repository" && tar -c docs {CHANGELOG,CONTRIBUTING,SECURITY}.md runtime/*/*.md testing/bench/results/*.md \
+    {postal,native-btl/openmpi,testing/lab,testing/bench}/README.md \
     runtime/linux/src/main/resources/org/fulcrum/runtime/abi/syscalls.table) |
     tar -xC "$usr/share/doc/$package" --no-same-owner --no-same-permissions # the manual, and the pages to which it links
   add_manuals fulcrum

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Prints the names of the nodes from which a node has received data, one per line.
 
-  members.py SOCKET   the node's local socket (docs/engineers/protocols.md, "The local socket")
+  members.py SOCKET   the node's local socket (runtime/cluster/protocols.md, "The local socket")
 
 Exit status 1: the node does not answer. The command `fulcrum nodes` would start a JVM for each request.
 """

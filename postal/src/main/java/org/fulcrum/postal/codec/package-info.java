@@ -1,7 +1,7 @@
 /**
  * Frames: the binary format of messages between nodes. A frame is a header of 16 bytes ({@link FrameHeader}) and a
  * payload. The header contains the length of the payload. All numbers are little-endian, as C programs on x86-64 store
- * them. {@code docs/engineers/protocols.md} describes the layout, and the tests compare it with stored example bytes.
+ * them. {@code runtime/cluster/protocols.md} describes the layout, and the tests compare it with stored example bytes.
  *
  * <p>Code that reads from a socket decodes the header first, and only then allocates memory for the payload. Decoding
  * rejects a length above the reader's limit. Errors in received bytes are reported as a {@link FrameException} that

@@ -1,6 +1,6 @@
 /**
  * The streams between nodes for migrations and forwarded calls: the stream port, its tokens, and the encoding of the
- * frames (docs/engineers/protocols.md). {@code Frames} lists all types and fields. All classes are thread-safe unless
+ * frames (runtime/cluster/protocols.md). {@code Frames} lists all types and fields. All classes are thread-safe unless
  * their documentation says otherwise.
  */
 @NullMarked

@@ -20,7 +20,7 @@ import org.jgroups.util.UUID;
 /**
  * Encodes and decodes gossip windows. A window has up to 32 entries of the sender's member table. On the wire, a window
  * is one little-endian frame with the entries one after another. The fields of an entry are listed in
- * docs/engineers/protocols.md; a test checks that the list matches this class. The decoder checks each length against
+ * runtime/cluster/protocols.md; a test checks that the list matches this class. The decoder checks each length against
  * the remaining bytes before it reads further.
  */
 public final class GossipCodec {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * large windows are also tested.
  */
 class GossipCodecTest {
-    private static final Path DOCUMENT = RepositoryFiles.get("docs/engineers/protocols.md");
+    private static final Path DOCUMENT = RepositoryFiles.get("runtime/cluster/protocols.md");
     private static final Pattern FIELD = Pattern.compile("\\| (\\d+) \\| (\\d+) \\| `(\\w+)` \\|.*");
     private static final int FIRST_ENTRY = FrameHeader.BYTES + 1;
     private static final int DAMAGED_WINDOWS = 20_000;
@@ -187,7 +187,7 @@ class GossipCodecTest {
         assertThrows(WireException.class, () -> GossipCodec.encode(1, List.of(longer)));
     }
 
-    /** The size of 32 entries of an ordinary cluster. It is stated in docs/engineers/protocols.md. */
+    /** The size of 32 entries of an ordinary cluster. It is stated in runtime/cluster/protocols.md. */
     @Test
     void typicalWindowTakesAboutFiveKilobytes() throws Exception {
         List<AddressedEntry> window =

@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
         description = "Simulates a cluster in virtual time, with the decisions that real nodes make.",
         footer = {
             "",
-            "SCENARIO is a file (docs/engineers/simulator.md describes its format) or a built-in scenario: table3,",
+            "SCENARIO is a file (runtime/policy/simulator.md describes its format) or a built-in scenario: table3,",
             "memory-pressure, steady, oscillating, drain, sites, liar, sweep, sweep-home-best, shells.",
             "The scenario random creates another cluster",
             "for each seed.",

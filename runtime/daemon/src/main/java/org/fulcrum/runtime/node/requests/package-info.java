@@ -1,7 +1,7 @@
 /**
  * Handles the requests at the local socket: those of the command line, of launchers, and of programs that ask for moves
- * themselves. Each request is one line of JSON (docs/engineers/protocols.md, "The local socket"). Each connection has a
- * thread of its own.
+ * themselves. Each request is one line of JSON (runtime/cluster/protocols.md, "The local socket"). Each connection has
+ * a thread of its own.
  *
  * <p>The launcher sends {@code register} with its {@code pid} and these optional fields:
  *

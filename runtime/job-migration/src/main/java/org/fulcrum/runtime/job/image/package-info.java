@@ -1,4 +1,4 @@
-/** The format of a frozen job (docs/engineers/job-images.md). Nothing here knows where an image goes. */
+/** The format of a frozen job (runtime/job-migration/job-images.md). Nothing here knows where an image goes. */
 @NullMarked
 package org.fulcrum.runtime.job.image;
 

@@ -1,4 +1,6 @@
-/** Images in the checkpoint directory: their files, their seal and their lease (docs/engineers/job-images.md). */
+/**
+ * Images in the checkpoint directory: their files, their seal and their lease (runtime/job-migration/job-images.md).
+ */
 @NullMarked
 package org.fulcrum.runtime.job.store;
 

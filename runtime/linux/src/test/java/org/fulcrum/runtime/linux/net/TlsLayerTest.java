@@ -212,7 +212,7 @@ class TlsLayerTest {
         assertThrows(SSLException.class, (changed ? server : client)::receive);
     }
 
-    /** The JDK decrypts the records with the keys and nonces that docs/engineers/protocols.md describes. */
+    /** The JDK decrypts the records with the keys and nonces that runtime/cluster/protocols.md describes. */
     @Test
     void recordsGetANewKeyAtTheLimit() throws Exception {
         ExtendedSSLSession session = (ExtendedSSLSession) clientEngine.getSession();

@@ -17,7 +17,7 @@ import org.fulcrum.runtime.slurm.SlurmSettings;
 
 /**
  * Decides whether Slurm will start a running job again as soon as the job has room, if the job is requeued now. Does no
- * I/O. docs/engineers/requeue-risks.md lists all causes.
+ * I/O. runtime/job-control/requeue-risks.md lists all causes.
  */
 public record NextStart(SlurmJob job, Plan plan, Facts facts) {
     /** Slurm plans a job without a time limit for one year. */
