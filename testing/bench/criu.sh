@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Measures CRIU, and writes results/criu.md. Requires root. The first run installs a small Debian 13 into
-# the cache of the labs.
+# Dumps and restores a program with CRIU, and prints the times: criu.sh DIRECTORY
+# The image is written below DIRECTORY. Requires root. The first run installs a small Debian 13 into the cache of the labs.
 set -euo pipefail
 
 here=$(dirname "$(readlink -f "$0")")
 root=$("$here/../lab/debian-root.sh" trixie criu python3)
-scratch=$(mktemp -d /var/tmp/fulcrum-criu.XXXXXX)
+scratch=$(mktemp -d "$1/criu.XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
 cp "$here/criu.py" "$scratch"
 
@@ -22,7 +22,4 @@ unshare --mount --pid --net --fork --kill-child sh -ec '
   pivot_root . mnt
   cd /
   umount -l /mnt
-  exec /usr/bin/python3 /tmp/criu.py' "$root" "$scratch" >"$scratch/table"
-model=$(sed -n '/^model name/{s/.*: //p;q}' /proc/cpuinfo)
-printf '\nMeasured %s on %s processors (%s), Linux %s.\n' "$(date -u +%FT%TZ)" "$(nproc)" "$model" "$(uname -r)" |
-  cat "$scratch/table" - | tee "$here/results/criu.md"
+  exec /usr/bin/python3 /tmp/criu.py' "$root" "$scratch"

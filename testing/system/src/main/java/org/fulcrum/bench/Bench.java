@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.fulcrum.bench.Alternation.Turn;
 import org.fulcrum.bench.chart.HeadlineCharts;
 import org.fulcrum.bench.chart.StoredRow;
@@ -26,11 +27,12 @@ import org.fulcrum.lab.Lab;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command {@code ./fulcrum bench [OPTIONS] [NAME…]}: runs the benches with these names, or all benches, and writes
- * their results.
+ * The command {@code ./fulcrum bench [OPTIONS] [NAME…]}: runs the benches with these names, or those of the published
+ * figures, and writes their results.
  */
 public final class Bench {
     private static final String LAB = "bench";
+    private static final String BASIC_FILE = "latest";
     private static final int USAGE = 2;
 
     /** Time for a comparison without names, with the build of the other commit. It leaves 30 s of 10 minutes. */
@@ -93,13 +95,14 @@ public final class Bench {
                 .map(Benches.NamedBench::name)
                 .toList();
         StringBuilder names = new StringBuilder();
-        Benches.ALL.forEach(n -> names.append("  %-13s %s%n".formatted(n.name(), n.description())));
-        return Checkout.helpOf(Bench.class) + """
+        Benches.ALL.forEach(n -> names.append("  %-14s %s%n".formatted(n.name(), n.description())));
+        return Checkout.helpOf(Bench.class)
+                + """
 
             Names, in the order in which they run:
             %s
-            Without names, --against runs: %s
-            """.formatted(names, String.join(" ", compared));
+            Without names, the benches up to %s run. --against then runs: %s
+            """.formatted(names, Benches.PUBLISHED.getLast().name(), String.join(" ", compared));
     }
 
     private int compare(String revision) throws IOException, InterruptedException {
@@ -131,17 +134,39 @@ public final class Bench {
         return !quick && configs.isEmpty();
     }
 
+    private void store(String file, List<Measurement> rows) throws IOException {
+        if (writesResults() && !rows.isEmpty()) {
+            Results.write(results, file, rows);
+        }
+    }
+
+    /** Returns the benches of the published figures, except those that an interrupted run has finished. */
+    private List<Benches.NamedBench> missingBenches() throws IOException {
+        RunConditions now = RunConditions.now();
+        List<Benches.NamedBench> missing = new ArrayList<>();
+        for (Benches.NamedBench named : Stream.concat(Benches.BASIC.stream(), Benches.PUBLISHED.stream())
+                .toList()) {
+            String file = Benches.BASIC.contains(named) ? BASIC_FILE : named.name();
+            if (writesResults() && Results.areFrom(results, file, now)) {
+                System.err.println("bench: " + named.name() + " has results of this commit in " + file + ".md");
+            } else {
+                missing.add(named);
+            }
+        }
+        return missing;
+    }
+
     private int run() throws IOException, InterruptedException {
         boolean complete = true;
-        List<Benches.NamedBench> benches = selected.isEmpty() ? Benches.ALL : Benches.named(selected);
+        List<Benches.NamedBench> benches = selected.isEmpty() ? missingBenches() : Benches.named(selected);
         try (Lab lab = Lab.up(LAB, 2, Map.of(), configs)) {
             NodeBenches nodes = new NodeBenches(lab, quick ? Effort.QUICK : Effort.FULL, Turn.ALONE);
             for (Benches.NamedBench named : benches) {
                 complete &= run(named, nodes);
+                if (complete && named.equals(Benches.BASIC.getLast()) && benches.containsAll(Benches.BASIC)) {
+                    store(BASIC_FILE, measurements);
+                }
             }
-        }
-        if (complete && benches.containsAll(Benches.BASIC) && writesResults()) {
-            Results.write(results, "latest", measurements);
         }
 
         measurements.addAll(separateMeasurements);
@@ -156,14 +181,17 @@ public final class Bench {
     private boolean run(Benches.NamedBench named, NodeBenches nodes) throws InterruptedException {
         System.err.println("bench: " + named.name() + ", " + named.description());
         try {
+            Instant start = Instant.now();
             List<Measurement> rows = named.bench().run(nodes);
-            if (!Benches.WITH_OWN_FILES.contains(named)) {
+            System.err.println("bench: " + named.name() + " took "
+                    + Duration.between(start, Instant.now()).toSeconds() + " s");
+            if (Benches.BASIC.contains(named)) {
                 measurements.addAll(rows);
                 return true;
             }
             separateMeasurements.addAll(rows);
-            if (writesResults()) {
-                Results.write(results, named.name(), rows);
+            if (!Benches.GUARDS.contains(named)) {
+                store(named.name(), rows);
             }
             return true;
         } catch (IOException | AssertionError failed) {

@@ -35,37 +35,10 @@ final class Benches {
                     NodeBenches::bigMove),
             new NamedBench("dicom", "latency and bandwidth between two moved ranks", NodeBenches::dicom));
 
-    /** Benches that have their own result files. */
-    static final List<NamedBench> WITH_OWN_FILES = List.of(
-            new NamedBench(
-                    "calls-loaded",
-                    "processor time of forwarded calls, also with busy processors and with 64 guests",
-                    nodes -> nodes.calls().loaded()),
-            new NamedBench(
-                    "import",
-                    "a Python program that imports NumPy and SciPy on another node",
-                    nodes -> nodes.calls().imports()),
-            new NamedBench(
-                    "join",
-                    "time until a new node has work (paper, section 1)",
-                    nodes -> ClusterBenches.join(nodes.effort())),
-            new NamedBench(
-                    "spread",
-                    "a job of long and short processes on six separate nodes (paper, Table 3); takes 15 minutes",
-                    nodes -> ClusterBenches.spread(nodes.effort())),
-            new NamedBench(
-                    "pressure",
-                    "a job that needs more memory than its node has (paper, section 4.5)",
-                    nodes -> ClusterBenches.pressure(nodes.effort())),
-            new NamedBench("commands", "time of the installed commands", nodes -> CommandBench.measure()),
-            new NamedBench(
-                    "full",
-                    "drains, memory and CPU at rest with 256 and with 1,024 guests; takes 7 minutes",
-                    nodes -> FullNodeBench.measure()),
-            new NamedBench(
-                    "large",
-                    "100 real nodes with a console, and a rolling reboot of 8 of them; needs 17 GiB",
-                    nodes -> LargeLabBench.measure()),
+    /**
+     * With the basic benches, these give all figures of the README and of docs/benchmarks.md. Each has its own files.
+     */
+    static final List<NamedBench> PUBLISHED = List.of(
             new NamedBench(
                     "jobs",
                     "whole jobs: speed at a new home, and drains of small and of large jobs",
@@ -75,25 +48,15 @@ final class Benches {
                     "the pause of a job with 1 GiB in a scratch file, in /dev/shm or in a container",
                     JobBench::files),
             new NamedBench(
-                    "containers",
-                    "the pause and the checkpoints of a job with 1 GiB in Apptainer; needs micromamba",
-                    _ -> ContainerBench.measure()),
-            new NamedBench(
-                    "job-pause",
-                    "the pauses of jobs of 1, 8 and 128 small processes, compared with release 0.2",
-                    nodes -> JobBench.pauses()),
+                    "job-pause", "the pauses of jobs of 1, 8 and 128 small processes", nodes -> JobBench.pauses()),
             new NamedBench(
                     "images",
-                    "hibernation and resume of 1 GiB, and the move of a pool whose workers share 1 GiB",
+                    "hibernation and resume of 1 GiB beside CRIU, and the move of a pool that shares 1 GiB",
                     nodes -> ImageBench.measure()),
             new NamedBench(
                     "protect",
-                    "protected jobs: the pause and the size of a checkpoint, and the restart",
+                    "protected jobs: the pause of a checkpoint beside CRIU, its size, and the restart",
                     nodes -> ProtectBench.measure()),
-            new NamedBench(
-                    "protect-parts",
-                    "protected multi-node jobs: LAMMPS, the pause of a checkpoint, and the restart",
-                    nodes -> ProtectBench.measureParts()),
             new NamedBench(
                     "protect-work",
                     "computing and file work in a protected job, between checkpoints",
@@ -101,45 +64,25 @@ final class Benches {
             new NamedBench(
                     "live", "moves that copy the memory while the program runs; needs 17 GiB", LiveBench::measure),
             new NamedBench(
-                    "console",
-                    "the console's window with 1,000 nodes and 20,000 programs",
-                    nodes -> ConsoleBench.measure()),
-            new NamedBench(
-                    "sweep",
-                    "twelve short jobs that start on one node, compared with GNU parallel; takes 45 minutes",
-                    nodes -> Sweeps.shortJobs(nodes.effort())),
-            new NamedBench(
-                    "sweep-long",
-                    "like sweep, with jobs of 1 to 5 minutes and --home best; takes 80 minutes",
-                    nodes -> Sweeps.longJobs(nodes.effort())),
-            new NamedBench(
-                    "mpi-moves",
-                    "messages between ranks that are moved at random while runtimes die (paper, section 3.2)",
-                    nodes -> MpiStorms.measure(nodes.effort())),
-            new NamedBench(
-                    "mpi-answers",
-                    "results of NetPIPE, hpcc and LAMMPS while all their ranks are moved",
-                    nodes -> MpiAnswers.all()),
-            new NamedBench(
                     "mpi-ranks",
                     "migrations of busy ranks, with one rank per core (paper, Tables 1 and 2)",
                     RankBench::measure),
-            new NamedBench(
-                    "mpi-balance",
-                    "MPI jobs with load balancing, compared with fixed placements; takes 40 minutes",
-                    nodes -> MpiBalanceBench.measure(nodes.effort())),
             new NamedBench(
                     "mpi-pairs",
                     "latency and bandwidth between two ranks, compared with TCP and shared memory (paper, Fig. 1)",
                     nodes -> MpiPairs.measure(nodes.effort())),
             new NamedBench(
-                    "mpi-kinds",
-                    "latency and bandwidth of Open MPI 5 and MPICH, compared with Open MPI 4.1",
-                    nodes -> MpiKinds.measure(nodes.effort())),
+                    "mpi-balance",
+                    "LAMMPS and a well-placed MPI job, with and without load balancing",
+                    nodes -> MpiBalanceBench.measure(nodes.effort())),
             new NamedBench(
-                    "mpi-nodes",
-                    "MPI jobs with a job network: LAMMPS, messages, the move of a part, and the first srun",
-                    nodes -> MpiNodes.measure(nodes.effort())),
+                    "spread",
+                    "a job of long and short processes on six separate nodes (paper, Table 3); takes 15 minutes",
+                    nodes -> ClusterBenches.spread(nodes.effort())),
+            new NamedBench(
+                    "pressure",
+                    "a job that needs more memory than its node has (paper, section 4.5)",
+                    nodes -> ClusterBenches.pressure(nodes.effort())),
             new NamedBench(
                     "slurm",
                     "start and run time of a Slurm job that never moves, compared with Slurm alone",
@@ -152,13 +95,83 @@ final class Benches {
                     "traces", "replay of the job traces that FULCRUM_TRACES names", nodes -> TraceReplay.measure()),
             new NamedBench(
                     "reboot",
-                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP; takes 80 minutes",
-                    nodes -> Stream.concat(RebootBench.measure().stream(), RebootMix.measure().stream())
-                            .toList()));
+                    "the reboot of a full Slurm cluster, compared with scontrol reboot ASAP",
+                    nodes -> RebootBench.measure()));
+
+    /** Benches with result files that other pages cite, or that have goals. They run only by name. */
+    static final List<NamedBench> STORED = List.of(
+            new NamedBench(
+                    "import",
+                    "a Python program that imports NumPy and SciPy on another node",
+                    nodes -> nodes.calls().imports()),
+            new NamedBench(
+                    "full",
+                    "drains, memory and CPU at rest with 256 and with 1,024 guests; takes 7 minutes",
+                    nodes -> FullNodeBench.measure()),
+            new NamedBench(
+                    "containers",
+                    "the pause and the checkpoints of a job with 1 GiB in Apptainer; needs micromamba",
+                    _ -> ContainerBench.measure()),
+            new NamedBench(
+                    "protect-parts",
+                    "protected multi-node jobs: LAMMPS, the pause of a checkpoint, and the restart",
+                    nodes -> ProtectBench.measureParts()),
+            new NamedBench(
+                    "mpi-kinds",
+                    "latency and bandwidth of Open MPI 5 and MPICH, compared with Open MPI 4.1",
+                    nodes -> MpiKinds.measure(nodes.effort())),
+            new NamedBench(
+                    "mpi-nodes",
+                    "MPI jobs with a job network: LAMMPS, messages, the move of a part, and the first srun",
+                    nodes -> MpiNodes.measure(nodes.effort())));
+
+    /** Benches that only guard against regressions. They run only by name, and write no files. */
+    static final List<NamedBench> GUARDS = List.of(
+            new NamedBench(
+                    "calls-loaded",
+                    "processor time of forwarded calls, also with busy processors and with 64 guests",
+                    nodes -> nodes.calls().loaded()),
+            new NamedBench(
+                    "join",
+                    "time until a new node has work (paper, section 1)",
+                    nodes -> ClusterBenches.join(nodes.effort())),
+            new NamedBench("commands", "time of the installed commands", nodes -> CommandBench.measure()),
+            new NamedBench(
+                    "large",
+                    "100 real nodes with a console, and a rolling reboot of 8 of them; needs 17 GiB",
+                    nodes -> LargeLabBench.measure()),
+            new NamedBench(
+                    "console",
+                    "the console's window with 1,000 nodes and 20,000 programs",
+                    nodes -> ConsoleBench.measure()),
+            new NamedBench(
+                    "sweep",
+                    "twelve short jobs that start on one node, compared with GNU parallel; takes 45 minutes",
+                    nodes -> Sweeps.measure(nodes.effort())),
+            new NamedBench(
+                    "mpi-moves",
+                    "messages between ranks that are moved at random while runtimes die (paper, section 3.2)",
+                    nodes -> MpiStorms.measure(nodes.effort())),
+            new NamedBench(
+                    "mpi-answers",
+                    "results of NetPIPE, hpcc and LAMMPS while all their ranks are moved",
+                    nodes -> MpiAnswers.all()),
+            new NamedBench(
+                    "mpi-placements",
+                    "MPI jobs with load balancing, compared with their best placements; takes 20 minutes",
+                    nodes -> MpiBalanceBench.placements(nodes.effort())),
+            new NamedBench(
+                    "reboot-mix",
+                    "the same with multi-node, protected and blocking jobs; takes 40 minutes",
+                    nodes -> RebootMix.measure()),
+            new NamedBench(
+                    "handover",
+                    "the delay of a Slurm job's migration, and its requests to the controller",
+                    nodes -> RebootBench.handovers()));
 
     /** All benches, in the order in which they run. */
     static final List<NamedBench> ALL =
-            Stream.concat(BASIC.stream(), WITH_OWN_FILES.stream()).toList();
+            Stream.of(BASIC, PUBLISHED, STORED, GUARDS).flatMap(List::stream).toList();
 
     /** Names of the benches that {@code --against} runs by default. */
     static final Set<String> COMPARED = Set.of("idle", "small-move", "calls", "big-move", "dicom");

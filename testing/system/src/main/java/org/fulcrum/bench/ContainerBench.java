@@ -85,7 +85,7 @@ final class ContainerBench {
 
     private List<Measurement> pauses() throws IOException {
         List<Started> jobs = List.of(start("", CONTAINER), start("", ""));
-        double[][] millis = JobBench.pausesInTurns(lab, jobs.getFirst().id, lab, jobs.getLast().id);
+        double[][] millis = JobBench.pausesInTurns(lab, jobs.getFirst().id, jobs.getLast().id);
         jobs.forEach(job -> lab.fulcrum("n1", "kill", job.id).requireSuccess());
         Samples mounts = new Samples(IntStream.range(0, SAMPLES)
                 .mapToDouble(_ ->

@@ -44,7 +44,7 @@ record Effort(
         int sweepRounds) {
     /** Repetitions for results that are published. */
     static final Effort FULL =
-            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 260, List.of(2, 6), 3, 2_000_000, 500, 60, 3, 5, 5);
+            new Effort(40, 7, 5, 1024, 30, 120, 10, 5, 260, List.of(2, 6), 2, 2_000_000, 500, 60, 3, 3, 5);
 
     /** Repetitions for quick checks during development. */
     static final Effort QUICK =

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -83,6 +84,7 @@ final class ImageBench {
         Path store = lab.stateDirectory().resolve("checkpoints");
         Path plain = store.resolve("plain");
         double[][] times = new double[4][SAMPLES];
+        List<CriuRun> criu = new ArrayList<>();
         for (int i = 0; i < SAMPLES; i++) {
             times[0][i] = seconds(() -> lab.fulcrum("n1", "hibernate", id));
             times[1][i] = seconds(() -> lab.exec(
@@ -101,13 +103,26 @@ final class ImageBench {
             // The removal of the image must not slow down the next sample.
             lab.exec("n1", TIMEOUT, "sh", "-c", "while [ -e $0/*/j-* ]; do sleep 0.1; done; sync", store.toString())
                     .requireSuccess();
+            criu.add(CriuRun.measure(lab.stateDirectory()));
         }
         lab.fulcrum("n1", "kill", id).requireSuccess();
         int unusedStatus = lab.fulcrum("n1", "wait", id).status();
         return List.of(
                 Measurement.withBaseline("hibernation of 1 GiB", "s", times[0], "dd with fsync", times[1]),
                 Measurement.withBaseline(
-                        "resume of 1 GiB", "s", times[2], "reading it into fresh memory, uncached", times[3]));
+                        "resume of 1 GiB", "s", times[2], "reading it into fresh memory, uncached", times[3]),
+                Measurement.withBaseline(
+                        "hibernation beside CRIU",
+                        "s",
+                        times[0],
+                        CriuRun.NAME,
+                        CriuRun.values(criu, CriuRun::writeSeconds)),
+                Measurement.withBaseline(
+                        "resume beside CRIU",
+                        "s",
+                        times[2],
+                        CriuRun.NAME,
+                        CriuRun.values(criu, CriuRun::restoreSeconds)));
     }
 
     /** Returns the memory of the job's processes. A shared page counts once. */

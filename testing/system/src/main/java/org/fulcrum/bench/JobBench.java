@@ -9,14 +9,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.bench.result.Samples;
-import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 
 /** Measures whole jobs that get new homes. */
 final class JobBench {
-    private static final String OLD_RELEASE = "0.2";
     private static final int SAMPLES = 9;
 
     /** Many short samples, because the speed of a shared machine changes by more than the measured difference. */
@@ -43,24 +42,21 @@ final class JobBench {
     }
 
     static List<Measurement> pauses() throws IOException, InterruptedException {
-        Path checkout = OtherBuild.ofRelease(OLD_RELEASE).build("runtime");
-        try (Lab lab = Lab.up("bench-job-pause", 3);
-                Lab oldLab = Checkout.withProduct(checkout, () -> Lab.up("bench-old", 3))) {
-            JobBench own = afterWarmUp(lab);
-            JobBench old = afterWarmUp(oldLab);
+        try (Lab lab = Lab.up("bench-job-pause", 3)) {
+            JobBench bench = afterWarmUp(lab);
             return List.of(
-                    own.pauseBeside(old, "one process", 1),
-                    own.pauseBeside(old, "8 small processes", 8),
-                    own.pauseBeside(old, "128 small processes", 128));
+                    bench.pause("one process", 1),
+                    bench.pause("8 small processes", 8),
+                    bench.pause("128 small processes", 128));
         }
     }
 
-    private Measurement pauseBeside(JobBench old, String size, int processes) throws IOException {
-        String name = "of" + processes;
-        double[][] millis =
-                pausesInTurns(lab, id(start("n2", name, processes)), old.lab, old.id(old.start("n2", name, processes)));
-        return Measurement.withBaseline(
-                "pause of a job of " + size, "ms", millis[0], "release " + OLD_RELEASE, millis[1]);
+    private Measurement pause(String size, int processes) throws IOException {
+        String id = id(start("n2", "of" + processes, processes));
+        double[] millis = IntStream.range(0, SAMPLES)
+                .mapToDouble(i -> move(lab, id, i % 2 == 0 ? "n3" : "n2"))
+                .toArray();
+        return Measurement.withoutBaseline("pause of a job of " + size, "ms", new Samples(millis));
     }
 
     static List<Measurement> files(NodeBenches nodes) throws IOException, InterruptedException {
@@ -147,13 +143,13 @@ final class JobBench {
     }
 
     /** Moves two jobs from n2 to n3 and back, in turns. */
-    static double[][] pausesInTurns(Lab lab, String id, Lab otherLab, String otherId) {
+    static double[][] pausesInTurns(Lab lab, String id, String otherId) {
         double[] values = new double[SAMPLES];
         double[] baseline = new double[SAMPLES];
         for (int i = 0; i < SAMPLES; i++) {
             String node = i % 2 == 0 ? "n3" : "n2";
             values[i] = move(lab, id, node);
-            baseline[i] = move(otherLab, otherId, node);
+            baseline[i] = move(lab, otherId, node);
         }
         return new double[][] {values, baseline};
     }

@@ -2,8 +2,6 @@ package org.fulcrum.bench;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -11,11 +9,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.bench.result.Samples;
-import org.fulcrum.lab.Checkout;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
-import org.fulcrum.lab.MpiJob;
-import org.fulcrum.lab.MpiPrograms;
 import org.fulcrum.lab.Programs;
 
 /** Measures moves whose memory is copied while the program runs. The program itself measures its pause. */
@@ -27,7 +22,6 @@ final class LiveBench {
     private static final int MEGABYTES_PER_SECOND = 100;
     private static final long FREEING_TIMEOUT_NANOS = 30_000_000_000L;
     private static final String STREAM = "one TCP stream";
-    private static final String OLD_RELEASE = "0.1";
 
     private final NodeBenches nodes;
     private final Lab lab;
@@ -63,7 +57,6 @@ final class LiveBench {
         bench.largeMemory(", huge pages", " huge");
         bench.speed();
         bench.estimates();
-        bench.comparedWithOldRelease();
         return bench.rows;
     }
 
@@ -224,63 +217,20 @@ final class LiveBench {
 
     private void smallPrograms() throws IOException, InterruptedException {
         nodes.passTurn();
-        rows.add(Measurement.withoutBaseline("pause of a small program", "ms", new Samples(pauses(lab, "0 0"))));
+        rows.add(Measurement.withoutBaseline("pause of a small program", "ms", new Samples(pauses("0 0"))));
         nodes.passTurn();
-        rows.add(Measurement.withoutBaseline(
-                "pause with 256 threads", "ms", new Samples(pauses(lab, "0 0 threads=256"))));
+        rows.add(Measurement.withoutBaseline("pause with 256 threads", "ms", new Samples(pauses("0 0 threads=256"))));
     }
 
-    private void comparedWithOldRelease() throws IOException, InterruptedException {
-        Path checkout = OtherBuild.ofRelease(OLD_RELEASE).build("runtime");
-        try (Lab old = Checkout.withProduct(checkout, () -> Lab.up("bench-old", 2))) {
-            RuntimeUsage.awaitWarmUp(old);
-            Programs.compile(LabNode.of(old, HOME), "writer");
-            compare("pause of a small program", old, each -> pauses(each, "0 0"));
-            compare("pause with 256 threads", old, each -> pauses(each, "0 0 threads=256"));
-            compare("pause of a rank of a busy MPI job", old, this::pausesOfRank);
-        }
-    }
-
-    private interface Pauses {
-        double[] in(Lab lab) throws IOException, InterruptedException;
-    }
-
-    private void compare(String name, Lab old, Pauses pauses) throws IOException, InterruptedException {
-        rows.add(Measurement.withBaseline(name, "ms", pauses.in(lab), "release " + OLD_RELEASE, pauses.in(old)));
-    }
-
-    private double[] pauses(Lab each, String arguments) throws IOException {
+    private double[] pauses(String arguments) throws IOException {
         double[] pauses = new double[2 * nodes.effort().bigMoves()];
-        try (Probe writer = writer(each, arguments)) {
+        try (Probe writer = writer(lab, arguments)) {
             for (int i = 0; i < pauses.length; i++) {
                 figures(writer);
                 writer.move(i % 2 == 0 ? TARGET : HOME);
                 pauses[i] = figures(writer)[0];
             }
         }
-        return pauses;
-    }
-
-    /** Uses the pause that the runtime reports, because a rank also waits for its peers. */
-    private double[] pausesOfRank(Lab each) throws IOException, InterruptedException {
-        MpiPrograms.compile(MpiApplication.directory(each));
-        String program = MpiApplication.directory(each).resolve("exchange").toString();
-        MpiJob job = new MpiJob(
-                each,
-                List.of(HOME, TARGET),
-                Duration.ofMinutes(3),
-                program,
-                List.of("--host", HOME + ":2", "-n", "2", program, "--messages", "1000000000", "--seconds", "120"));
-        job.awaitRanks(2);
-        Thread.sleep(2000); // the start of MPI makes calls that need the home node
-        JsonObject rank = job.ranks().getFirst();
-        double[] pauses = new double[2 * samples];
-        for (int i = 0; i < pauses.length; i++) {
-            pauses[i] = cost(job.move(rank, i % 2 == 0 ? TARGET : HOME), "frozenMillis");
-            Thread.sleep(200);
-        }
-        job.requestEnd();
-        job.end().requireSuccess();
         return pauses;
     }
 }

@@ -18,6 +18,7 @@ final class MpiBalanceBench implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Pattern SOLVER_RESULT = Pattern.compile("steps=(\\d+) errors=0 seconds=([0-9.]+)");
     private static final Pattern LAMMPS_RESULT = Pattern.compile("Loop time of ([0-9.]+) ");
+    private static final String TWO_NODES = "--nodes 2 --cpus 0.9 --link 1000";
     private static final String PAIRS = "n1,n1,n2,n2";
     private static final String CROSSED = "n1,n2,n1,n2";
     private static final String BEST = "best placement";
@@ -60,14 +61,19 @@ final class MpiBalanceBench implements AutoCloseable {
     }
 
     static List<Measurement> measure(Effort effort) throws IOException {
+        try (MpiBalanceBench bench = new MpiBalanceBench(effort, TWO_NODES)) {
+            return List.of(bench.wellPlaced(), bench.lammps());
+        }
+    }
+
+    /** Measures how close the planner comes to the best placement. */
+    static List<Measurement> placements(Effort effort) throws IOException {
         List<Measurement> rows = new ArrayList<>();
-        try (MpiBalanceBench bench = new MpiBalanceBench(effort, "--nodes 2 --cpus 0.9 --link 1000")) {
+        try (MpiBalanceBench bench = new MpiBalanceBench(effort, TWO_NODES)) {
             rows.add(bench.settled("two ranks that start on one node", "n1,n1", "n1,n2", "0 2 2"));
             rows.add(bench.settled("heavy ranks that start on one node", PAIRS, CROSSED, "0 3 3 1 1"));
             rows.add(bench.settled("partners that start on two nodes", PAIRS, CROSSED, "2048 1 1 1 1"));
-            rows.add(bench.wellPlaced());
             rows.add(bench.changingWork());
-            rows.add(bench.lammps());
         }
         try (MpiBalanceBench bench = new MpiBalanceBench(effort, "--nodes 3 --cpus 0.6")) {
             String unusedOutput = bench.lab

@@ -213,6 +213,7 @@ final class ProtectBench {
 
     private List<Measurement> checkpoints() throws IOException, InterruptedException {
         double[][] values = new double[5][SAMPLES];
+        List<CriuRun> criu = new ArrayList<>();
         for (int i = 0; i < SAMPLES; i++) {
             String id = startLargeJob(false);
             shell("touch busy");
@@ -226,10 +227,17 @@ final class ProtectBench {
                     "TIMEFORMAT=%3R; { time dd if=/dev/zero of=$0 bs=1M count=1024 conv=fsync status=none; } 2>&1; rm $0",
                     store + "/plain"));
             end(id);
+            criu.add(CriuRun.measure(lab.stateDirectory()));
         }
         return List.of(
                 Measurement.withBaseline(
                         "pause of the first checkpoint of 1 GiB", "s", values[0], "dd with fsync", values[4]),
+                Measurement.withBaseline(
+                        "pause of the first checkpoint beside CRIU",
+                        "s",
+                        values[0],
+                        CriuRun.NAME,
+                        CriuRun.values(criu, CriuRun::pauseSeconds)),
                 Measurement.withBaseline("pause of a later checkpoint", "s", values[1], "dd with fsync", values[4]),
                 Measurement.withBaseline(
                         "later checkpoint after a tenth has changed", "MB", values[2], "the changed pages", values[3]));

@@ -43,6 +43,8 @@ record ProtectedWork(Lab lab, Effort effort) {
     private static final String ROWS =
             "create table t(k integer primary key, v); insert into t select value, randomblob(200) from generate_series(1, %d);";
 
+    private static final String ARCHIVE = "mkdir in; head -c 5000k /dev/urandom | split -b 1k - in/; tar cf in.tar in";
+
     private static final Workload COMPUTING =
             new Workload("computing", 16, "", "for ((i = 0; i < 20000; i++)); do :; done");
 
@@ -60,11 +62,12 @@ record ProtectedWork(Lab lab, Effort effort) {
                     "head -c 64M /dev/urandom >data",
                     "perl -e 'open F, \"data\" or die; for (1..50000) { sysseek F, 4096 * int rand 16384, 0; sysread F, $_, 4096 }'"),
             new Workload("a new SQLite database", 2, "", "sqlite3 $slice.db '" + ROWS.formatted(100_000) + "'"),
+            new Workload("unpacking 5,000 files", 1, ARCHIVE, "mkdir $slice; tar xf in.tar -C $slice"),
             new Workload(
-                    "unpacking 5,000 files",
+                    "unpacking them into an existing directory",
                     1,
-                    "mkdir in; head -c 5000k /dev/urandom | split -b 1k - in/; tar cf in.tar in",
-                    "mkdir $slice; tar xf in.tar -C $slice"),
+                    ARCHIVE + "; for ((i = 0; i < $1; i++)); do mkdir -p $i/in; done",
+                    "tar xf in.tar -C $slice"),
             new Workload(
                     "one SELECT in a database of 40 MB",
                     1,

@@ -11,7 +11,7 @@ import org.fulcrum.lab.RebootLab;
 record RebootBench(RebootLab lab) {
     static final String BASELINE = "scontrol reboot ASAP";
     private static final String LAB = "bench-reboot";
-    private static final int JOB_SECONDS = 600;
+    private static final int JOB_SECONDS = 300;
     private static final int REBOOT_SECONDS = 20;
     private static final int ROUNDS = 5;
 
@@ -23,18 +23,10 @@ record RebootBench(RebootLab lab) {
     static List<Measurement> measure() throws IOException {
         RebootLab.Reboot with;
         RebootLab.Reboot without;
-        double[] starts;
-        double[] requests;
-        double[] requestsOfTwoNodes;
         try (RebootLab lab = new RebootLab(LAB, RebootLab.NODES.size(), REBOOT_SECONDS)) {
             RebootBench bench = new RebootBench(lab);
             with = bench.reboot(true);
-            starts = bench.secondsFromRoomToStart();
-            requests = bench.requestsPerMove();
             without = bench.reboot(false);
-        }
-        try (RebootLab lab = new RebootLab(LAB, 2, REBOOT_SECONDS)) {
-            requestsOfTwoNodes = new RebootBench(lab).requestsPerMove();
         }
         return List.of(
                 Measurement.withBaseline(
@@ -46,7 +38,23 @@ record RebootBench(RebootLab lab) {
                 Measurement.withBaseline(
                         "time until the last node is back", "s", new double[] {with.seconds()}, BASELINE, new double[] {
                             without.seconds()
-                        }),
+                        }));
+    }
+
+    /** Measures the handovers of single jobs. */
+    static List<Measurement> handovers() throws IOException {
+        double[] starts;
+        double[] requests;
+        double[] requestsOfTwoNodes;
+        try (RebootLab lab = new RebootLab(LAB, RebootLab.NODES.size(), REBOOT_SECONDS)) {
+            RebootBench bench = new RebootBench(lab);
+            starts = bench.secondsFromRoomToStart();
+            requests = bench.requestsPerMove();
+        }
+        try (RebootLab lab = new RebootLab(LAB, 2, REBOOT_SECONDS)) {
+            requestsOfTwoNodes = new RebootBench(lab).requestsPerMove();
+        }
+        return List.of(
                 Measurement.withoutBaseline("from free room to the job's start there", "s", new Samples(starts)),
                 Measurement.withBaseline(
                         "requests to the controller per moved job, 4 nodes",

@@ -33,8 +33,6 @@ final class Sweeps {
             List.of("r", "r", "r", "numpy", "numpy", "numpy", "octave", "octave", "shell", "shell", "shell", "make");
     private static final JobSet MIXED =
             new JobSet("mixed", MIXED_KINDS, List.of(5, 5, 6, 7, 8, 9, 10, 12, 14, 18, 24, 30));
-    private static final JobSet LONG =
-            new JobSet("long", MIXED_KINDS, List.of(60, 60, 60, 65, 70, 80, 90, 100, 120, 150, 200, 300));
 
     /** No rule of the balance may be tuned on this set. */
     private static final JobSet OTHER = new JobSet(
@@ -81,20 +79,11 @@ final class Sweeps {
 
     private Sweeps() {}
 
-    static List<Measurement> shortJobs(Effort effort) throws IOException, InterruptedException {
-        return measure(effort, List.of(MIXED, OTHER), List.of(Way.values()));
-    }
-
-    static List<Measurement> longJobs(Effort effort) throws IOException, InterruptedException {
-        return measure(effort, List.of(LONG), List.of(Way.BEST_HOME));
-    }
-
-    private static List<Measurement> measure(Effort effort, List<JobSet> sets, List<Way> ways)
-            throws IOException, InterruptedException {
+    static List<Measurement> measure(Effort effort) throws IOException, InterruptedException {
         Sweeps sweeps = new Sweeps();
-        for (JobSet jobs : sets) {
+        for (JobSet jobs : List.of(MIXED, OTHER)) {
             for (int round = 1; round <= effort.sweepRounds(); round++) {
-                sweeps.compare(jobs, round, ways);
+                sweeps.compare(jobs, round);
             }
         }
         return sweeps.measurements();
@@ -135,7 +124,7 @@ final class Sweeps {
                 start, (lab.secondsAlone(kind + " " + (2 + CALIBRATION_ROUNDS)) - start) / CALIBRATION_ROUNDS);
     }
 
-    private void compare(JobSet set, int round, List<Way> ways) throws IOException, InterruptedException {
+    private void compare(JobSet set, int round) throws IOException, InterruptedException {
         SequencedMap<String, Timeline> timelines = new LinkedHashMap<>();
         try (SweepLab lab = new SweepLab()) {
             List<String> jobs = arguments(lab, set, round);
@@ -143,7 +132,7 @@ final class Sweeps {
             SweepLab.Run parallel = withParallel.run();
             timelines.put(PARALLEL, parallel.timeline());
             double bestShare = shareWithScriptsAtHome(jobs, withParallel.secondsByJob());
-            for (Way way : ways) {
+            for (Way way : Way.values()) {
                 SweepLab.Run run = lab.withFulcrum(jobs, way.options, way.jobMoves);
                 if (!run.output().equals(parallel.output())) {
                     throw new AssertionError(

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.fulcrum.bench.chart.BarChart.Bar;
 import org.fulcrum.bench.chart.BarChart.Better;
 
@@ -29,8 +28,6 @@ public final class HeadlineCharts {
                         charts.pauses(),
                         "checkpoints",
                         charts.checkpoints(),
-                        "sweeps",
-                        charts.sweeps(),
                         "rank-migrations",
                         charts.rankMigrations(),
                         "balance",
@@ -98,18 +95,6 @@ public final class HeadlineCharts {
                         baseline("reading a plain file, uncached", read)));
     }
 
-    private BarChart sweeps() {
-        return new BarChart(
-                "Run time of twelve jobs that start on one of three nodes",
-                Better.LOWER,
-                Stream.of("mixed jobs", "other jobs")
-                        .flatMap(set -> Stream.concat(
-                                Stream.of("--home best", "jobMoves=all", "default policy")
-                                        .map(mode -> value(set + ", " + mode, row("sweep", set + ", " + mode))),
-                                Stream.of(baseline(set + ", GNU parallel", row("sweep", set + ", --home best")))))
-                        .toList());
-    }
-
     private BarChart rankMigrations() {
         StoredRow small = row("mpi-ranks", "small rank, whole migration");
         StoredRow large = row("mpi-ranks", "large rank, whole migration");
@@ -118,7 +103,6 @@ public final class HeadlineCharts {
                 Better.LOWER,
                 List.of(
                         value("rank of LAMMPS, 20 MB", small),
-                        baseline("the same with release 0.4", small),
                         new Bar("paper, Table 2: rank of EP, 17 MB", 60, "ms", BarChart.Source.OTHER),
                         value("rank of LAMMPS, 200 MB", large),
                         baseline("sending 200 MB over TCP", large),

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats measurements as a table for people and as JSON. */
 public final class Results {
@@ -56,6 +57,18 @@ public final class Results {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve(name + ".md"), table(measurements, conditions));
         Files.writeString(directory.resolve(name + ".json"), json(measurements, conditions) + "\n");
+    }
+
+    /** Returns true if a directory has the results of a name from the same commit, processors and kernel. */
+    public static boolean areFrom(Path directory, String name, RunConditions conditions) throws IOException {
+        Path file = directory.resolve(name + ".json");
+        if (!Files.exists(file) || conditions.release().commit().equals("unknown")) {
+            return false;
+        }
+        JsonObject stored = GSON.fromJson(Files.readString(file), JsonObject.class);
+        JsonObject wanted = conditions.json();
+        return Stream.of("commit", "processorModel", "processors", "kernel")
+                .allMatch(key -> wanted.get(key).equals(stored.get(key)));
     }
 
     /** Returns the measurements as JSON. */

@@ -24,10 +24,7 @@ import org.fulcrum.runtime.core.room.RoomPlanner;
 import org.fulcrum.runtime.sim.batch.BatchReplay;
 import org.fulcrum.runtime.sim.batch.Workload;
 
-/**
- * Replays the traces that {@code FULCRUM_TRACES} names, with and without defragmentation
- * (docs/engineers/benchmarks.md).
- */
+/** Replays the traces that {@code FULCRUM_TRACES} names, with and without defragmentation (testing/bench/README.md). */
 public final class TraceReplay {
     private static final String HEADINGS =
             "submit_s,run_s,limit_s,nodes,cpus_per_node,mem_mib_per_node,exclusive,node_types,user";

@@ -1,11 +1,13 @@
 package org.fulcrum.bench.result;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.fulcrum.runtime.api.Release;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,20 @@ class ResultsTest {
             assertTrue(text.contains(Release.current().version()), text);
             assertTrue(text.matches("(?s).*\\d{4}-\\d\\d-\\d\\dT.*"), text);
         }
+    }
+
+    @Test
+    void interruptedRunKeepsOnlyResultsOfTheSameCommitAndModel(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("live.json"), Results.json(List.of(), conditions("abc", "EPYC", "0.1")));
+
+        assertTrue(Results.areFrom(directory, "live", conditions("abc", "EPYC", "2.5")));
+        assertFalse(Results.areFrom(directory, "live", conditions("def", "EPYC", "0.1")));
+        assertFalse(Results.areFrom(directory, "live", conditions("abc", "Xeon", "0.1")));
+        assertFalse(Results.areFrom(directory, "jobs", conditions("abc", "EPYC", "0.1")));
+    }
+
+    private static RunConditions conditions(String commit, String model, String load) {
+        return new RunConditions(Instant.EPOCH, new Release("0.5.0", commit), model, 2, "6.1", load);
     }
 
     @Test
