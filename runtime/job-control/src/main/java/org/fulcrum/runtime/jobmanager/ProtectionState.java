@@ -24,7 +24,8 @@ record ProtectionState(Optional<JobCheckpoints.Status> status, String failure) {
             default -> Obstacle.UNPROTECTED.blocker(failure.describe());
         };
         return Obstacle.STREAM.causes(reason)
-                ? "it uses a terminal, pipe or local file of its caller; redirect its streams to /dev/null and to shared files"
+                ? "it uses a terminal, pipe or local file of its caller; redirect its streams to /dev/null and to shared files,"
+                        + " and close the other inherited descriptors that `fulcrum explain` lists"
                 : reason.text();
     }
 

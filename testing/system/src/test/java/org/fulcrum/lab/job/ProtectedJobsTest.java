@@ -115,6 +115,18 @@ class ProtectedJobsTest extends ProtectedJobLab {
 
     @SecondTier
     @Test
+    void adviceCoversAnInheritedPipeBesideRedirectedStreams() throws IOException {
+        try (ScriptJob job = new ScriptJob(lab, "here --protect 1h", "$JOB 7>&1 >out 2>err | cat", ScriptJob.PAUSE)) {
+            assertContains("close the other inherited descriptors that `fulcrum explain` lists", job.text("err"));
+            assertContains(
+                    "descriptor 7 (pipe:",
+                    lab.fulcrum("n1", "explain", job.id()).text());
+            assertEquals(0, job.finish().status());
+        }
+    }
+
+    @SecondTier
+    @Test
     void terminalShowsThatAJobIsUnprotectedAndHasOwnPids() throws IOException {
         try (ScriptJob job = new ScriptJob(
                 lab,
