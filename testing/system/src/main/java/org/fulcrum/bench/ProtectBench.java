@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.fulcrum.bench.criu.CriuRun;
 import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.MpiPrograms;

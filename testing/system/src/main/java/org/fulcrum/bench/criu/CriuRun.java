@@ -1,4 +1,4 @@
-package org.fulcrum.bench;
+package org.fulcrum.bench.criu;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -13,11 +13,12 @@ import org.fulcrum.lab.Checkout;
  * @param writeSeconds time until the image is on the disk
  * @param restoreSeconds time of the restore from an image that is not cached
  */
-record CriuRun(double pauseSeconds, double writeSeconds, double restoreSeconds) {
-    static final String NAME = "CRIU";
+public record CriuRun(double pauseSeconds, double writeSeconds, double restoreSeconds) {
+    /** The name of the baseline in the results. */
+    public static final String NAME = "CRIU";
 
     /** Runs CRIU once, with its image below a directory. */
-    static CriuRun measure(Path directory) {
+    public static CriuRun measure(Path directory) {
         double[] seconds = Stream.of(Checkout.run("testing/bench/criu.sh", directory.toString())
                         .split(" ", -1))
                 .mapToDouble(Double::parseDouble)
@@ -25,7 +26,8 @@ record CriuRun(double pauseSeconds, double writeSeconds, double restoreSeconds) 
         return new CriuRun(seconds[0], seconds[1], seconds[2]);
     }
 
-    static double[] values(List<CriuRun> runs, ToDoubleFunction<CriuRun> figure) {
+    /** Returns one figure of each run. */
+    public static double[] values(List<CriuRun> runs, ToDoubleFunction<CriuRun> figure) {
         return runs.stream().mapToDouble(figure).toArray();
     }
 }
