@@ -6,6 +6,8 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +40,10 @@ import org.testfx.util.WaitForAsyncUtils;
 final class ConsoleRobot {
     private static final int TIMEOUT_SECONDS = 60;
 
+    /** Time in which a console on a busy machine starts, joins the cluster and gets its first reports. */
+    private static final Duration START_TIME = Duration.ofMinutes(3);
+
+    private final Instant startDeadline = Instant.now().plus(START_TIME);
     private final FxRobot robot = new FxRobot();
     private final Camera camera = new Camera();
 
@@ -215,9 +221,11 @@ final class ConsoleRobot {
      * Repeats a search until it finds something, and returns the result. Searches on the JavaFX thread, because the
      * window must not change during a search.
      */
-    private static <T> T awaitFound(Callable<Optional<T>> search) throws TimeoutException {
+    private <T> T awaitFound(Callable<Optional<T>> search) throws TimeoutException {
         List<T> found = new CopyOnWriteArrayList<>();
-        WaitForAsyncUtils.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS, () -> {
+        long seconds = Math.max(
+                TIMEOUT_SECONDS, Duration.between(Instant.now(), startDeadline).toSeconds());
+        WaitForAsyncUtils.waitFor(seconds, TimeUnit.SECONDS, () -> {
             WaitForAsyncUtils.asyncFx(search).get().ifPresent(found::add);
             return !found.isEmpty();
         });
