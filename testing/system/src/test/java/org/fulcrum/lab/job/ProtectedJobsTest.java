@@ -71,9 +71,11 @@ class ProtectedJobsTest extends ProtectedJobLab {
         String script = """
                 exec /usr/bin/python3 - <<'END'
                 import os, socket, time
-                request = socket.socket(socket.AF_UNIX); request.connect('/run/fulcrum/fulcrum.sock')
-                open('ready', 'w')
-                while not os.path.exists('go'): time.sleep(0.05)
+                while not os.path.exists('go'):  # the daemon closes a connection that stays silent
+                    renewed = socket.socket(socket.AF_UNIX); renewed.connect('/run/fulcrum/fulcrum.sock')
+                    request = renewed
+                    open('ready', 'w')
+                    time.sleep(1)
                 END
                 """;
         try (ScriptJob job = new ScriptJob(lab, script)) {
