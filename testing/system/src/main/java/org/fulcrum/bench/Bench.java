@@ -42,6 +42,7 @@ public final class Bench {
     private final Path results = StoredRow.directoryIn(Checkout.own());
     private final List<Measurement> measurements = new ArrayList<>();
     private final List<Measurement> separateMeasurements = new ArrayList<>();
+    private final Set<String> goalsMissedEarlier = new LinkedHashSet<>();
     private final List<String> configs = new ArrayList<>();
     private @Nullable String against;
     private boolean quick;
@@ -149,6 +150,7 @@ public final class Bench {
             String file = Benches.BASIC.contains(named) ? BASIC_FILE : named.name();
             if (writesResults() && Results.areFrom(results, file, now)) {
                 System.err.println("bench: " + named.name() + " has results of this commit in " + file + ".md");
+                goalsMissedEarlier.addAll(Results.missedGoals(results, file));
             } else {
                 missing.add(named);
             }
@@ -175,7 +177,10 @@ public final class Bench {
         if (writesResults()) {
             HeadlineCharts.write(Checkout.own());
         }
-        return complete && measurements.stream().allMatch(Measurement::isGoalMet) ? 0 : 1;
+        goalsMissedEarlier.forEach(name -> System.err.println("bench: an earlier result misses its goal: " + name));
+        return complete && goalsMissedEarlier.isEmpty() && measurements.stream().allMatch(Measurement::isGoalMet)
+                ? 0
+                : 1;
     }
 
     private boolean run(Benches.NamedBench named, NodeBenches nodes) throws InterruptedException {

@@ -3,6 +3,7 @@ package org.fulcrum.bench.result;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,6 +70,16 @@ public final class Results {
         JsonObject wanted = conditions.json();
         return Stream.of("commit", "processorModel", "processors", "kernel")
                 .allMatch(key -> wanted.get(key).equals(stored.get(key)));
+    }
+
+    /** Returns the names of the stored measurements that have missed their goals. */
+    public static List<String> missedGoals(Path directory, String name) throws IOException {
+        JsonObject stored = GSON.fromJson(Files.readString(directory.resolve(name + ".json")), JsonObject.class);
+        return stored.getAsJsonArray("measurements").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .filter(row -> !row.get("met").getAsBoolean())
+                .map(row -> row.get("name").getAsString())
+                .toList();
     }
 
     /** Returns the measurements as JSON. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import org.fulcrum.runtime.api.Release;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,18 @@ class ResultsTest {
         assertFalse(Results.areFrom(directory, "live", conditions("def", "EPYC", "0.1")));
         assertFalse(Results.areFrom(directory, "live", conditions("abc", "Xeon", "0.1")));
         assertFalse(Results.areFrom(directory, "jobs", conditions("abc", "EPYC", "0.1")));
+    }
+
+    @Test
+    void storedResultsNameTheGoalsThatTheyMiss(@TempDir Path directory) throws IOException {
+        String name = Collections.min(Goals.MAX_RATIOS.keySet());
+        Measurement withoutGoal = Measurement.withoutBaseline("a", "s", new Samples(1));
+        Results.write(
+                directory, "slow", List.of(withoutGoal, Measurement.withoutBaseline(name, "s", new Samples(1e9))));
+        Results.write(directory, "fast", List.of(Measurement.withoutBaseline(name, "s", new Samples(0))));
+
+        assertEquals(List.of(name), Results.missedGoals(directory, "slow"));
+        assertEquals(List.of(), Results.missedGoals(directory, "fast"));
     }
 
     private static RunConditions conditions(String commit, String model, String load) {
