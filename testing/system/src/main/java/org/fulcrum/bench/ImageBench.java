@@ -117,13 +117,13 @@ final class ImageBench {
                         "s",
                         times[0],
                         CriuRun.NAME,
-                        CriuRun.values(criu, CriuRun::writeSeconds)),
+                        Measurement.values(criu, CriuRun::writeSeconds)),
                 Measurement.withBaseline(
                         "resume beside CRIU",
                         "s",
                         times[2],
                         CriuRun.NAME,
-                        CriuRun.values(criu, CriuRun::restoreSeconds)));
+                        Measurement.values(criu, CriuRun::restoreSeconds)));
     }
 
     /** Returns the memory of the job's processes. A shared page counts once. */

@@ -60,7 +60,7 @@ final class LiveBench {
         return bench.rows;
     }
 
-    private static Probe writer(Lab lab, String arguments) throws IOException {
+    private Probe writer(String arguments) throws IOException {
         Probe writer = Probe.ofCommand(lab, HOME, "fulcrum-run -- " + Programs.path("writer") + " " + arguments);
         writer.line();
         return writer;
@@ -119,11 +119,11 @@ final class LiveBench {
         List<Trip> jobs = new ArrayList<>();
         for (int i = 0; i < samples; i++) {
             stream[i] = streamMillis();
-            try (Probe writer = writer(lab, MEBIBYTES + " " + MEGABYTES_PER_SECOND)) {
+            try (Probe writer = writer(MEBIBYTES + " " + MEGABYTES_PER_SECOND)) {
                 changing.addAll(List.of(move(writer, 0), move(writer, 1)));
             }
             nodes.passTurn();
-            try (Probe writer = writer(lab, MEBIBYTES + " 0")) {
+            try (Probe writer = writer(MEBIBYTES + " 0")) {
                 resting.addAll(List.of(move(writer, 0), move(writer, 1)));
             }
             nodes.passTurn();
@@ -140,7 +140,7 @@ final class LiveBench {
     }
 
     private Trip moveJob(String option) throws IOException {
-        try (Probe writer = writer(lab, MEBIBYTES + " " + MEGABYTES_PER_SECOND + " processes=4" + option)) {
+        try (Probe writer = writer(MEBIBYTES + " " + MEGABYTES_PER_SECOND + " processes=4" + option)) {
             Trip trip = move(writer, TARGET, "--job", Integer.toString(writer.pid()));
             lab.fulcrum(HOME, "kill", "-9", Integer.toString(writer.pid())).requireSuccess();
             return trip;
@@ -155,7 +155,7 @@ final class LiveBench {
 
     private List<Trip> trips(String arguments, int count) throws IOException {
         List<Trip> trips = new ArrayList<>();
-        try (Probe writer = writer(lab, arguments)) {
+        try (Probe writer = writer(arguments)) {
             for (int i = 0; i < count; i++) {
                 trips.add(move(writer, i));
             }
@@ -178,7 +178,7 @@ final class LiveBench {
         setProcessorsOfRuntimes(Math.min(1, last) + "-" + last);
         try {
             for (int i = 0; i < samples; i++) {
-                try (Probe writer = writer(lab, MEBIBYTES + " " + MEGABYTES_PER_SECOND + " computes")) {
+                try (Probe writer = writer(MEBIBYTES + " " + MEGABYTES_PER_SECOND + " computes")) {
                     lab.exec(HOME, "taskset", "-pc", "0", Integer.toString(writer.pid()))
                             .requireSuccess();
                     figures(writer);
@@ -224,7 +224,7 @@ final class LiveBench {
 
     private double[] pauses(String arguments) throws IOException {
         double[] pauses = new double[2 * nodes.effort().bigMoves()];
-        try (Probe writer = writer(lab, arguments)) {
+        try (Probe writer = writer(arguments)) {
             for (int i = 0; i < pauses.length; i++) {
                 figures(writer);
                 writer.move(i % 2 == 0 ? TARGET : HOME);

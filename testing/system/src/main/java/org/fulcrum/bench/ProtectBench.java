@@ -238,7 +238,7 @@ final class ProtectBench {
                         "s",
                         values[0],
                         CriuRun.NAME,
-                        CriuRun.values(criu, CriuRun::pauseSeconds)),
+                        Measurement.values(criu, CriuRun::pauseSeconds)),
                 Measurement.withBaseline("pause of a later checkpoint", "s", values[1], "dd with fsync", values[4]),
                 Measurement.withBaseline(
                         "later checkpoint after a tenth has changed", "MB", values[2], "the changed pages", values[3]));

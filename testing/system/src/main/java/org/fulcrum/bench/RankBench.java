@@ -54,19 +54,15 @@ final class RankBench {
                 Measurement.withBaseline(
                         "20 steps of LAMMPS with all ranks away",
                         "ms",
-                        values(own, Trip::awayMillis),
+                        Measurement.values(own, Trip::awayMillis),
                         "at home",
-                        values(own, Trip::homeMillis)),
-                size("small", values(own, trip -> trip.mean(move -> move.bytes() / 1e6))),
+                        Measurement.values(own, Trip::homeMillis)),
+                size("small", Measurement.values(own, trip -> trip.mean(move -> move.bytes() / 1e6))),
                 compared("whole migration", own, old, trip -> trip.mean(Migration::totalMillis)),
                 compared("pause", own, old, trip -> trip.mean(Migration::frozenMillis)),
                 compared("run time that one migration adds", own, old, Trip::addedMillis)));
         rows.addAll(largeRanks(nodes));
         return rows;
-    }
-
-    private static <T> double[] values(List<T> samples, ToDoubleFunction<T> figure) {
-        return samples.stream().mapToDouble(figure).toArray();
     }
 
     private static Measurement size(String kind, double[] megabytes) {
@@ -75,7 +71,11 @@ final class RankBench {
 
     private static Measurement compared(String name, List<Trip> own, List<Trip> old, ToDoubleFunction<Trip> figure) {
         return Measurement.withBaseline(
-                "small rank, " + name, "ms", values(own, figure), "release " + OLD_RELEASE, values(old, figure));
+                "small rank, " + name,
+                "ms",
+                Measurement.values(own, figure),
+                "release " + OLD_RELEASE,
+                Measurement.values(old, figure));
     }
 
     private static List<Trip> trips(Lab lab) throws IOException, InterruptedException {
@@ -121,12 +121,12 @@ final class RankBench {
             }
         }
         return List.of(
-                size("large", values(migrations, move -> move.bytes() / 1e6)),
+                size("large", Measurement.values(migrations, move -> move.bytes() / 1e6)),
                 Measurement.withBaseline(
                         "large rank, whole migration",
                         "ms",
-                        values(migrations, Migration::totalMillis),
+                        Measurement.values(migrations, Migration::totalMillis),
                         "one TCP stream into fresh memory",
-                        values(streamMillis, Double::doubleValue)));
+                        Measurement.values(streamMillis, Double::doubleValue)));
     }
 }

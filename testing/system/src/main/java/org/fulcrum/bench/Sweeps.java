@@ -173,15 +173,15 @@ final class Sweeps {
             all.add(Measurement.withBaseline(
                     name,
                     "s",
-                    values(pairs, pair -> pair.fulcrum.timeline().seconds()),
+                    Measurement.values(pairs, pair -> pair.fulcrum.timeline().seconds()),
                     row.way == Way.SCRIPTS_AT_HOME ? "best possible with the scripts at home" : PARALLEL,
-                    values(pairs, Pair::baselineSeconds)));
+                    Measurement.values(pairs, Pair::baselineSeconds)));
             all.add(Measurement.withBaseline(
                     name + ": use",
                     "%",
-                    values(pairs, pair -> pair.fulcrum.use()),
+                    Measurement.values(pairs, pair -> pair.fulcrum.use()),
                     PARALLEL,
-                    values(pairs, pair -> pair.parallel.use())));
+                    Measurement.values(pairs, pair -> pair.parallel.use())));
             all.add(loss(name + ": idle", "%", pairs, Timeline::idlePercent));
             all.add(loss(
                     name + ": runtimes",
@@ -200,10 +200,8 @@ final class Sweeps {
 
     private static Measurement loss(String name, String unit, List<Pair> pairs, ToDoubleFunction<Timeline> figure) {
         return Measurement.withoutBaseline(
-                name, unit, new Samples(values(pairs, pair -> figure.applyAsDouble(pair.fulcrum.timeline()))));
-    }
-
-    private static double[] values(List<Pair> pairs, ToDoubleFunction<Pair> figure) {
-        return pairs.stream().mapToDouble(figure).toArray();
+                name,
+                unit,
+                new Samples(Measurement.values(pairs, pair -> figure.applyAsDouble(pair.fulcrum.timeline()))));
     }
 }

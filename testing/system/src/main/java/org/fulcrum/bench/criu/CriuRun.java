@@ -1,8 +1,6 @@
 package org.fulcrum.bench.criu;
 
 import java.nio.file.Path;
-import java.util.List;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.fulcrum.lab.Checkout;
 
@@ -24,10 +22,5 @@ public record CriuRun(double pauseSeconds, double writeSeconds, double restoreSe
                 .mapToDouble(Double::parseDouble)
                 .toArray();
         return new CriuRun(seconds[0], seconds[1], seconds[2]);
-    }
-
-    /** Returns one figure of each run. */
-    public static double[] values(List<CriuRun> runs, ToDoubleFunction<CriuRun> figure) {
-        return runs.stream().mapToDouble(figure).toArray();
     }
 }

@@ -1,6 +1,8 @@
 package org.fulcrum.bench.result;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 import org.fulcrum.bench.chart.Digits;
 
 /**
@@ -37,6 +39,11 @@ public record Measurement(
                 baselineName,
                 new Samples(baselines).median(),
                 new Samples(ratios));
+    }
+
+    /** Returns one figure of each run. */
+    public static <T> double[] values(List<T> runs, ToDoubleFunction<T> figure) {
+        return runs.stream().mapToDouble(figure).toArray();
     }
 
     /** Returns true if this measurement has a baseline. */
