@@ -153,6 +153,7 @@ class CheckpointMemoryTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"64 2000 4000", "400 2000 2000", "48 2000 4000 3", "320 2000 0"})
+    @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void restartHasAllWrites(String arguments) throws IOException {
         try (ScriptJob job = startPages(arguments)) {
             for (int checkpoints : List.of(1, 4, 10)) {
