@@ -141,7 +141,10 @@ public final class Bench {
         }
     }
 
-    /** Returns the benches of the published figures, except those that an interrupted run has finished. */
+    /**
+     * Returns the benches of the published figures, except those that an interrupted run has finished. Remembers the
+     * goals that the finished ones have missed.
+     */
     private List<Benches.NamedBench> missingBenches() throws IOException {
         RunConditions now = RunConditions.now();
         List<Benches.NamedBench> missing = new ArrayList<>();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import org.fulcrum.bench.result.Measurement;
 import org.fulcrum.bench.result.Samples;
 
 /** The values of one figure in two builds, with one pair of values per round. Not thread-safe. */
@@ -107,6 +108,6 @@ final class ComparedFigure {
     }
 
     private Samples samples(ToDoubleFunction<Pair> value) {
-        return new Samples(rounds.stream().mapToDouble(value).toArray());
+        return new Samples(Measurement.values(rounds, value));
     }
 }

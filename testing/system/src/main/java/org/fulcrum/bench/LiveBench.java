@@ -149,8 +149,7 @@ final class LiveBench {
 
     private void add(
             String name, List<Trip> trips, ToDoubleFunction<Trip> figure, String baselineName, double[] baseline) {
-        rows.add(Measurement.withBaseline(
-                name, "ms", trips.stream().mapToDouble(figure).toArray(), baselineName, baseline));
+        rows.add(Measurement.withBaseline(name, "ms", Measurement.values(trips, figure), baselineName, baseline));
     }
 
     private List<Trip> trips(String arguments, int count) throws IOException {

@@ -71,7 +71,7 @@ final class SlurmOverhead {
     }
 
     private static double[] values(List<Double> list) {
-        return list.stream().mapToDouble(Double::doubleValue).toArray();
+        return Measurement.values(list, Double::doubleValue);
     }
 
     private void run(Lab lab) {

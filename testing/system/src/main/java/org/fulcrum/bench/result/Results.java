@@ -66,7 +66,7 @@ public final class Results {
         if (!Files.exists(file) || conditions.release().commit().equals("unknown")) {
             return false;
         }
-        JsonObject stored = GSON.fromJson(Files.readString(file), JsonObject.class);
+        JsonObject stored = read(file);
         JsonObject wanted = conditions.json();
         return Stream.of("commit", "processorModel", "processors", "kernel")
                 .allMatch(key -> wanted.get(key).equals(stored.get(key)));
@@ -74,12 +74,16 @@ public final class Results {
 
     /** Returns the names of the stored measurements that have missed their goals. */
     public static List<String> missedGoals(Path directory, String name) throws IOException {
-        JsonObject stored = GSON.fromJson(Files.readString(directory.resolve(name + ".json")), JsonObject.class);
+        JsonObject stored = read(directory.resolve(name + ".json"));
         return stored.getAsJsonArray("measurements").asList().stream()
                 .map(JsonElement::getAsJsonObject)
                 .filter(row -> !row.get("met").getAsBoolean())
                 .map(row -> row.get("name").getAsString())
                 .toList();
+    }
+
+    private static JsonObject read(Path file) throws IOException {
+        return GSON.fromJson(Files.readString(file), JsonObject.class);
     }
 
     /** Returns the measurements as JSON. */
