@@ -58,7 +58,8 @@ unseen_by() { # NODE
 seen_by() { # NODE
   local socket
   if is_machine "$1"; then
-    timeout 20 "$0" --name "$lab" exec "$1" -- "$state/$1/members.py" /run/fulcrum/fulcrum.sock
+    # Beside other work, the start of a command in an emulated machine can take more than 20 s.
+    timeout 120 "$0" --name "$lab" exec "$1" -- "$state/$1/members.py" /run/fulcrum/fulcrum.sock
   else
     socket=/proc/$(init_of "$1")/root/run/fulcrum/fulcrum.sock
     [ ! -S "$socket" ] || timeout $((10 * slowdown)) "$here/members.py" "$socket"
