@@ -326,7 +326,7 @@ class ApptainerTest extends ProtectedJobLab {
     @CsvSource({"here, apptainer exec", "here, apptainer exec --sharens", "'--nodes n1,n2', apptainer exec"})
     void ranksInContainersMigrateDuringLargeMessages(String home, String call) throws IOException {
         String script = Apptainer.SETUP + """
-            cat >ring.py <<'END'
+            cat >pair.py <<'END'
             import os, time
             from mpi4py import MPI
             world, step = MPI.COMM_WORLD, 0
@@ -336,7 +336,7 @@ class ApptainerTest extends ProtectedJobLab {
                 open('ready', 'a').close(); time.sleep(0.01)
             os.write(1, b'right\\n')
             END
-            mpirun.openmpi -x HOME -x PATH -x APPTAINER_SILENT --oversubscribe --map-by node -n 2 CALL --bind /usr,/etc/alternatives,/etc/openmpi $IMAGES/image.sif /usr/bin/python3 ring.py
+            mpirun.openmpi -x HOME -x PATH -x APPTAINER_SILENT --oversubscribe --map-by node -n 2 CALL --bind /usr,/etc/alternatives,/etc/openmpi $IMAGES/image.sif /usr/bin/python3 pair.py
             """.replace("CALL", call);
         try (ScriptJob job = new ScriptJob(lab, home, "exec $JOB >out 2>errors", script)) {
             if (home.contains("--nodes")) {

@@ -93,7 +93,8 @@ final class ScriptJob implements AutoCloseable {
     }
 
     void await(String name) {
-        Waits.until("the job creates " + name, TIMEOUT, () -> Files.exists(file(name)), () -> text("out"));
+        Waits.until(
+                "the job creates " + name, TIMEOUT, () -> Files.exists(file(name)), () -> text("out") + text("errors"));
     }
 
     private Optional<JsonObject> listed(String node, String key, String value) {
