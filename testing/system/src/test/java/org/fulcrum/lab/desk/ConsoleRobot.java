@@ -10,19 +10,25 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javafx.application.Platform;
+import javafx.event.EventHandler;
 import javafx.geometry.Bounds;
 import javafx.scene.Node;
+import javafx.scene.Scene;
 import javafx.scene.control.Labeled;
 import javafx.scene.control.TextArea;
 import javafx.scene.input.KeyCode;
+import javafx.scene.input.MouseEvent;
 import javafx.scene.robot.Robot;
 import javafx.stage.Window;
 import org.fulcrum.app.Main;
@@ -39,6 +45,7 @@ import org.testfx.util.WaitForAsyncUtils;
  */
 final class ConsoleRobot {
     private static final int TIMEOUT_SECONDS = 60;
+    private static final int MAX_CLICKS = 3;
 
     /** Time in which a console on a busy machine starts, joins the cluster and gets its first reports. */
     private static final Duration START_TIME = Duration.ofMinutes(3);
@@ -108,7 +115,7 @@ final class ConsoleRobot {
             case "drop" -> robot.drop();
             case "add" -> pointAt(words.get(1)).press(KeyCode.CONTROL).clickOn().release(KeyCode.CONTROL);
             case "shortcut" -> robot.push(KeyCode.CONTROL, KeyCode.valueOf(words.get(1)));
-            case "press" -> pointAt(words.get(1)).clickOn();
+            case "press" -> press(words.get(1));
             case "point" -> pointAt(words.get(1));
             case "texts" -> {
                 return WaitForAsyncUtils.waitForAsyncFx(1_000L * TIMEOUT_SECONDS, () -> texts(words.get(1)));
@@ -173,6 +180,32 @@ final class ConsoleRobot {
             return WaitForAsyncUtils.asyncFx(() -> isUnderPointer(target)).get();
         });
         return robot;
+    }
+
+    /**
+     * Clicks until an element that matches the selector gets the click. On a busy machine, the element may be covered
+     * or disabled between the pointer's arrival and the click.
+     */
+    private void press(String selector) throws TimeoutException {
+        AtomicBoolean isHit = new AtomicBoolean();
+        EventHandler<MouseEvent> watcher = event -> {
+            Set<Node> matches = robot.lookup(selector).queryAll();
+            isHit.set(Stream.iterate(event.getPickResult().getIntersectedNode(), Objects::nonNull, Node::getParent)
+                    .anyMatch(matches::contains));
+        };
+        Scene scene = awaitFound(() -> findVisible(selector).map(Node::getScene));
+        robot.interact(() -> scene.addEventFilter(MouseEvent.MOUSE_PRESSED, watcher));
+        try {
+            for (int click = 0; !isHit.get(); click++) {
+                if (click == MAX_CLICKS) {
+                    throw new IllegalStateException("the element got none of " + MAX_CLICKS + " clicks");
+                }
+                pointAt(selector).clickOn();
+                WaitForAsyncUtils.waitForFxEvents();
+            }
+        } finally {
+            robot.interact(() -> scene.removeEventFilter(MouseEvent.MOUSE_PRESSED, watcher));
+        }
     }
 
     private static boolean isUnderPointer(Node node) {
