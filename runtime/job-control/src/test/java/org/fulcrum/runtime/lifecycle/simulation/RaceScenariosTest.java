@@ -3,6 +3,7 @@ package org.fulcrum.runtime.lifecycle.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.fulcrum.runtime.job.Job;
@@ -28,6 +29,27 @@ class RaceScenariosTest {
                 }
             }
         }
+    }
+
+    /** Without Fulcrum, Slurm also requeues a job whose end it has not heard of. */
+    @Test
+    void finishedJobStartsAgainOnlyIfItsNodeFailsAtOnce() {
+        List<Integer> repeated = new ArrayList<>();
+        for (int millis = 0; millis < 2_000; millis += 100) {
+            try (VirtualCluster cluster = new VirtualCluster(1, 3, true)) {
+                UserJob job = cluster.submit(1, true, 0);
+                cluster.time.run(15_000);
+                VirtualMachine machine = job.running().getFirst().machine;
+                cluster.finish(job);
+                cluster.time.run(millis);
+                machine.powerOff(20_000);
+                cluster.time.run(300_000);
+                if (job.hasStartedAgain) {
+                    repeated.add(millis);
+                }
+            }
+        }
+        assertTrue(repeated.contains(0) && repeated.getLast() < 1_000, repeated::toString);
     }
 
     /** Slurm cannot change a job on the condition that nobody else has done so. */

@@ -143,7 +143,7 @@ final class VirtualMachine implements RebootUnderTest.Host {
             copy.owner.isExcused |= copy.isAlive && isOnlyCopy(copy);
             copy.kill();
         }
-        proxies.forEach(VirtualProxy::kill);
+        proxies.forEach(VirtualProxy::losePower);
         leaving.clear();
         unguarded.byName().clear();
         cluster.time.after(Math.min(forMillis, 15_000), () -> cluster.slurm.model.nodeFailed(name));

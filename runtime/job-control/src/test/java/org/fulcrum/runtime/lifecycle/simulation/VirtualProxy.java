@@ -68,6 +68,12 @@ final class VirtualProxy implements SlurmAllocation {
         }
     }
 
+    /** Slurm requeues a finished job if its node fails before it has reported the end. */
+    void losePower() {
+        owner.mayStartAgain |= isAlive() && owner.isFinished;
+        kill();
+    }
+
     private void excuse(JobCopy copy) {
         owner.isExcused |=
                 isDoomed && copy.guard.filter(guard -> guard.isUsable).isEmpty();
