@@ -12,6 +12,7 @@ import java.util.Map;
 import org.fulcrum.lab.Lab;
 import org.fulcrum.lab.LabNode;
 import org.fulcrum.lab.Programs;
+import org.fulcrum.testing.MeasuresLoad;
 import org.fulcrum.testing.SecondTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * processor without AVX-512. If this machine lacks AVX-512 too, both have the same registers, and small signal stacks
  * must move.
  */
+@MeasuresLoad // beside other labs, the emulated processor gets too little CPU time
 @SecondTier
 @Tag("lab")
 @Tag("runtime.linux")
