@@ -18,6 +18,7 @@ import org.fulcrum.runtime.linux.body.Body;
 import org.fulcrum.runtime.linux.memory.PageRound;
 import org.fulcrum.runtime.linux.net.FrameStream;
 import org.fulcrum.runtime.linux.proc.SleepTimes;
+import org.fulcrum.runtime.log.LogEvent;
 import org.fulcrum.runtime.platform.CapturedProcess;
 import org.fulcrum.runtime.platform.PageRuns;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -28,12 +29,16 @@ import org.fulcrum.runtime.precopy.RunningProcess;
 import org.fulcrum.runtime.wire.Frames;
 import org.fulcrum.runtime.wire.ImageCodec;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Captures the body of a guest that leaves this node: stops its threads, captures its image and sends its memory pages.
  * If the move fails, resumes the body on this node.
  */
 final class BodyCapture {
+    private static final Logger LOG = LoggerFactory.getLogger(BodyCapture.class);
+
     /** Timeout for stopping all threads of a body, in milliseconds. After a timeout, the body is not moved. */
     static final long STOP_TIMEOUT_MILLIS = 15_000;
 
@@ -190,7 +195,20 @@ final class BodyCapture {
                     calls.takeInterruptedTransfers(),
                     calls.socketTimeouts());
             host.reached(HostFaultPoint.SOURCE_CAPTURED);
+            body.findHandlerInVdso(image).ifPresent(this::refuseOrWarn);
             return image;
+        }
+
+        /** The handler itself may wait for the home node, for example in exec(2). It would then wait for ever. */
+        private void refuseOrWarn(String obstacle) {
+            if (!session.context().home().requests().isOverdue(System.nanoTime())) {
+                throw new IllegalStateException(obstacle);
+            }
+            LOG.warn(
+                    LogEvent.GUEST_DISTURBED,
+                    "guest {} must go home and will crash if its handler returns: {}",
+                    session.context().home().key(),
+                    obstacle);
         }
 
         @Override

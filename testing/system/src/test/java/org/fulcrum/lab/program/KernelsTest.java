@@ -1,6 +1,7 @@
 package org.fulcrum.lab.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -41,6 +42,8 @@ class KernelsTest {
     /** CPU time after which a program has loaded its libraries, in ticks of 10 ms. */
     private static final long LOADED_TICKS = 5;
 
+    private static final String HANDLER_IN_VDSO = "would return into the vdso of another kernel";
+
     private final Lab lab = Lab.up(
             "t-kernels",
             3,
@@ -56,6 +59,7 @@ class KernelsTest {
         for (String name : programs()) {
             Programs.compile(home, name);
         }
+        Programs.compile(home, "vdso-handler", "-static");
     }
 
     @AfterAll
@@ -78,16 +82,108 @@ class KernelsTest {
         // A program that moves while it loads its libraries returns home. The move home would then be refused.
         Waits.until("the program is loaded", TIMEOUT, () -> cpuTicks(pid) >= LOADED_TICKS);
         for (String node : List.of("n2", "n3", "home", "n3")) {
-            JsonObject moved = home.migrate(pid, node);
+            JsonObject moved = migrateOutsideOfHandlers(pid, node);
             assertTrue(moved.get("ok").getAsBoolean(), () -> node + ": " + moved);
         }
         ProgramRun.Outcome actual = run.finish();
         assertEquals("", actual.differenceFrom(expected).orElse(""));
     }
 
+    private JsonObject migrateOutsideOfHandlers(int pid, String node) {
+        JsonObject answer = home.migrate(pid, node);
+        for (int i = 0; i < 10 && answer.toString().contains(HANDLER_IN_VDSO); i++) {
+            answer = home.migrate(pid, node);
+        }
+        return answer;
+    }
+
     private long cpuTicks(int pid) {
         String stat = KernelFiles.read(home.file("/proc/" + pid + "/stat"));
         return ProcStat.parse(stat).map(ProcStat::cpuTicks).orElse(0L);
+    }
+
+    /** A run of {@code vdso-handler.c}. */
+    private final class ClockReader implements AutoCloseable {
+        private final Process process;
+        private final int pid;
+
+        ClockReader(String argument) throws IOException {
+            process = lab.startCommand(
+                    "n1",
+                    "sh",
+                    "-c",
+                    "exec fulcrum run --no-auto -- " + Programs.path("vdso-handler") + " " + argument);
+            pid = Integer.parseInt(process.inputReader().readLine());
+        }
+
+        String ask(String command) throws IOException {
+            process.outputWriter().append(command).flush();
+            return process.inputReader().readLine();
+        }
+
+        /** Returns false after a rollback because of a handler. */
+        boolean movesTo(String node) {
+            JsonObject answer = home.migrate(pid, node);
+            boolean hasMoved = answer.get("ok").getAsBoolean();
+            assertTrue(hasMoved || answer.toString().contains(HANDLER_IN_VDSO), answer::toString);
+            return hasMoved;
+        }
+
+        void assertReturns() throws IOException {
+            process.outputWriter().close();
+            assertEquals("returned", process.inputReader().readLine());
+        }
+
+        @Override
+        public void close() {
+            process.destroy();
+        }
+    }
+
+    @Test
+    void handlerThatHasInterruptedTheVdsoMovesOnlyToTheSameVdso() throws IOException {
+        try (ClockReader program = new ClockReader("")) {
+            assertEquals("in handler", program.ask("w"));
+            assertFalse(program.movesTo("n2"));
+            assertTrue(program.movesTo("n3"));
+            assertFalse(program.movesTo("n2"));
+            program.assertReturns();
+        }
+    }
+
+    @SecondTier
+    @Test
+    void handlerThatHasInterruptedTheVdsoOfAHostStaysThere() throws IOException {
+        try (ClockReader program = new ClockReader("")) {
+            assertTrue(program.movesTo("n2"));
+            assertEquals("in handler", program.ask("w"));
+            assertFalse(program.movesTo("n3"));
+            assertFalse(program.movesTo("home"));
+            program.assertReturns();
+        }
+    }
+
+    @SecondTier
+    @Test
+    void handlerThatNeedsTheHomeNodeGetsThere() throws IOException {
+        try (ClockReader program = new ClockReader("")) {
+            assertTrue(program.movesTo("n2"));
+            assertEquals("replaced", program.ask("x"));
+        }
+    }
+
+    /** The program spends about half of its time in such handlers. */
+    @SecondTier
+    @Test
+    void shortHandlersEndBeforeAProgramLeavesHome() throws IOException {
+        int rollbacks = 0;
+        for (int i = 0; i < 12; i++) {
+            try (ClockReader program = new ClockReader("computes")) {
+                rollbacks += program.movesTo("n2") ? 0 : 1;
+                program.assertReturns();
+            }
+        }
+        assertTrue(rollbacks <= 2, rollbacks + " rollbacks");
     }
 
     @SecondTier

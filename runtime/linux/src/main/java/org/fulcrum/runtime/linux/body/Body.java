@@ -51,6 +51,7 @@ import org.fulcrum.runtime.linux.sys.KernelFiles;
 import org.fulcrum.runtime.linux.trace.HomeVdso;
 import org.fulcrum.runtime.linux.trace.Injection;
 import org.fulcrum.runtime.linux.trace.Ptrace;
+import org.fulcrum.runtime.linux.trace.SignalFrames;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.linux.trace.Tracer;
 import org.fulcrum.runtime.linux.trace.Vdso;
@@ -432,6 +433,11 @@ public final class Body implements AutoCloseable {
             undo = image.with(bodyVdso.homeMappings(image.mappings())).withOpenMemory(openMemory);
             return undo;
         });
+    }
+
+    /** Describes a signal handler that would crash the captured body on another node. */
+    public Optional<String> findHandlerInVdso(ProcessImage captured) {
+        return tracer.call(() -> SignalFrames.findObstacle(process, captured, vdso()));
     }
 
     /**

@@ -4,6 +4,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.linux.trace.BreakpointGuard;
 import org.fulcrum.runtime.linux.trace.HomeVdso;
+import org.fulcrum.runtime.linux.trace.SignalFrames;
 import org.fulcrum.runtime.linux.trace.TracedProcess;
 import org.fulcrum.runtime.platform.CLibrary;
 import org.fulcrum.runtime.platform.ProcessImage;
@@ -33,6 +34,9 @@ public record ProcessRestore(TracedProcess process, UsageHooks hooks, HomeVdso v
      */
     public ProcessImage inNewProcess(
             ProcessImage captured, OptionalLong rawLeadNanos, Consumer<ProcessImage> createThreads) {
+        SignalFrames.findObstacle(process, captured, vdso).ifPresent(obstacle -> {
+            throw new IllegalStateException(obstacle);
+        });
         ProcessImage image = hooks.install(captured, vdso);
         RegisterRoom.ensure(process, image);
         new InterruptedWaits(process).awaitTimeOfCapture(image);

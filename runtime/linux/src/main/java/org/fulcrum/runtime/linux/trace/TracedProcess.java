@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TracedProcess {
     private static final int MAX_VDSO_TURNS = 2000;
+    private static final int MAX_HANDLER_TURNS = 200;
     private final Ptrace ptrace;
     private final ThreadFreeze threadFreeze;
     private final RemoteMemory memory = new RemoteMemory();
@@ -447,14 +448,15 @@ public final class TracedProcess {
 
     /**
      * Lets threads run until they have left the vdso. They are not single-stepped, because the trap of a step would
-     * kill them if the tracer ended. A running thread just continues the program.
+     * kill them if the tracer ended. A running thread just continues the program. A short signal handler that has
+     * interrupted the vdso also runs to its end.
      *
      * @param options ptrace options for new threads, as in {@link #seizeAll(long)}
      */
     public void runOutOfVdso(long options) {
         Optional<Vdso> found = Vdso.of(this);
         vdso = found.orElse(null);
-        for (int turn = 0; found.isPresent() && runOut(found.get()); turn++) {
+        for (int turn = 0; found.isPresent() && runOut(found.get(), turn < MAX_HANDLER_TURNS); turn++) {
             forgetVdso(); // the program has run
             if (turn == MAX_VDSO_TURNS) {
                 throw new KernelException("process " + pid + " does not leave the vdso", Errno.EAGAIN);
@@ -463,11 +465,12 @@ public final class TracedProcess {
         }
     }
 
-    private boolean runOut(Vdso vdso) {
+    private boolean runOut(Vdso vdso, boolean awaitsHandlers) {
         boolean any = false;
         for (int homeTid : threads()) {
             int tid = hostTid(homeTid);
-            if (vdso.executes(ptrace.registers(tid))) {
+            Registers registers = ptrace.registers(tid);
+            if (vdso.executes(registers) || (awaitsHandlers && vdso.isInterruptedByHandler(tid, registers))) {
                 any = true;
                 if (!threadFreeze.runBriefly(tid)) {
                     remove(homeTid);

@@ -3,6 +3,7 @@ package org.fulcrum.runtime.linux.trace;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.fulcrum.runtime.abi.ParasiteLayout;
@@ -37,12 +38,14 @@ public final class Vdso {
 
     private final TracedProcess process;
     private final Vma mapping;
+    private final SignalFrames frames;
     private final long injectionPoint;
     private final boolean room;
 
-    private Vdso(TracedProcess process, Vma mapping) {
+    private Vdso(TracedProcess process, Vma mapping, List<Vma> allMappings) {
         this.process = process;
         this.mapping = mapping;
+        frames = new SignalFrames(process, allMappings);
         byte[] image = process.memory().read(process.pid(), mapping.start(), (int) mapping.length());
         int at = room(image);
         room = at >= 0;
@@ -51,10 +54,8 @@ public final class Vdso {
 
     /** Returns the vdso of a process. Empty if the process has none. */
     static Optional<Vdso> of(TracedProcess process) {
-        return process.mappings().stream()
-                .filter(v -> v.path().equals(NAME))
-                .findFirst()
-                .map(v -> new Vdso(process, v));
+        List<Vma> all = process.mappings();
+        return all.stream().filter(v -> v.path().equals(NAME)).findFirst().map(v -> new Vdso(process, v, all));
     }
 
     /** Returns the vdso of a process that must have one. */
@@ -130,6 +131,17 @@ public final class Vdso {
      */
     boolean executes(Registers r) {
         return r.rip() >= mapping.start() && r.rip() < mapping.end() && !isAtInjectionPoint(r);
+    }
+
+    /**
+     * Returns whether a thread computes in a signal handler that will return into the vdso. False for a thread in a
+     * system call, which must not run again before its capture.
+     */
+    boolean isInterruptedByHandler(int hostTid, Registers r) {
+        return r.origRax() < 0
+                && !isAtInjectionPoint(r)
+                && frames.returnAddresses(r.rsp(), process.ptrace().signalMask(hostTid)).stream()
+                        .anyMatch(at -> mapping.overlaps(at, at + 1));
     }
 
     /**

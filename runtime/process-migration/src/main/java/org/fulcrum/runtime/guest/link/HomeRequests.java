@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class HomeRequests {
     static final long FIRST_DELAY_MILLIS = 20;
     static final long MAX_DELAY_MILLIS = 10_000;
+    static final int OVERDUE_FAILURES = 8;
 
     /** Age after which a failure no longer delays requests, in nanoseconds. */
     static final long FAILURE_LIFETIME_NANOS = 60_000_000_000L;
@@ -75,6 +76,11 @@ public final class HomeRequests {
         }
         failures = noRecentFailure(nowNanos) ? 1 : failures + 1;
         lastFailureNanos = nowNanos;
+    }
+
+    /** Returns whether the program has asked in vain for about 5 s. */
+    public synchronized boolean isOverdue(long nowNanos) {
+        return !noRecentFailure(nowNanos) && failures >= OVERDUE_FAILURES;
     }
 
     /** Returns the delay before the next request, in milliseconds. */

@@ -1,6 +1,8 @@
 package org.fulcrum.runtime.guest.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,17 @@ class HomeRequestsTest {
             requests.noteFailure(5);
         }
         assertEquals(HomeRequests.MAX_DELAY_MILLIS, requests.delayMillis(5));
+    }
+
+    @Test
+    void requestIsOverdueAfterSeveralRecentFailures() {
+        requests.request("fork");
+        for (int i = 0; i < HomeRequests.OVERDUE_FAILURES; i++) {
+            assertFalse(requests.isOverdue(5));
+            requests.noteFailure(5);
+        }
+        assertTrue(requests.isOverdue(5));
+        assertFalse(requests.isOverdue(6 + HomeRequests.FAILURE_LIFETIME_NANOS));
     }
 
     @Test
