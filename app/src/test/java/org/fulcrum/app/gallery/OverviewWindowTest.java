@@ -153,9 +153,13 @@ class OverviewWindowTest {
     @SecondTier
     @Test
     void rowsThatNeedAttentionStayUnderThePointer(FxRobot robot) throws TimeoutException {
-        robot.moveTo("#attention-memory-node7");
+        robot.moveTo("#attention-title").moveTo("#attention-memory-node7");
         Bounds before = robot.bounds(robot.lookup("#attention-memory-node7").<Node>query())
                 .query();
+        until(() -> Window.getWindows().stream()
+                .anyMatch(window -> window instanceof Tooltip tooltip
+                        && tooltip.getText().contains("node7")
+                        && tooltip.getY() > before.getCenterY()));
         operator.publish(cluster.snapshot((int) -Duration.ofMinutes(10).dividedBy(Duration.ofMillis(200))));
         until(() -> robot.lookup("#attention-dead-node3").query().isDisabled());
         // A list of tasks takes its new height in a second pass.

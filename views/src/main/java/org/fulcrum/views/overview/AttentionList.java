@@ -134,7 +134,9 @@ final class AttentionList extends VBox {
                     new FontIcon(Feather.CHECK),
                     "Acknowledge: hide this row until its cause has ended");
             acknowledge.getStyleClass().setAll("acknowledge");
-            Tooltip.install(this, reason);
+            // Controls consume the pointer's moves. The row's tooltip alone would open at an old position, under the
+            // pointer, and so end the hover.
+            List.of(this, text, button).forEach(part -> Tooltip.install(part, reason));
             setId(row.id());
             getStyleClass().addAll("attention-row", "kind-" + row.kind().name().toLowerCase(Locale.ROOT));
             text.getStyleClass().add("attention-text");
