@@ -49,7 +49,7 @@ class JobMoveTest {
             job.moveTo("n2");
             job.moveTo("n3");
             assertEquals("3\nn3\n", job.finish().text(), () -> job.text("out"));
-            assertEquals("26 checks on n3", job.text("out"));
+            assertEquals("27 checks on n3", job.text("out"));
         }
     }
 
@@ -64,7 +64,7 @@ class JobMoveTest {
             job.order("resume", "n2").requireSuccess();
 
             assertEquals("3\nn2\n", job.finish().text(), () -> job.text("out"));
-            assertEquals("26 checks on n2", job.text("out"));
+            assertEquals("27 checks on n2", job.text("out"));
         }
     }
 
@@ -109,7 +109,7 @@ class JobMoveTest {
         try (ScriptJob job = new ScriptJob(lab, "/usr/bin/python3 holdings.py")) {
             List.of("n2", "n1", "n2", "n1").forEach(job::moveTo);
             assertEquals(3, job.finish().status(), () -> job.text("out"));
-            assertEquals("26 checks on n1", job.text("out"));
+            assertEquals("27 checks on n1", job.text("out"));
             for (String node : List.of("n1", "n2")) {
                 Supplier<String> rest = () -> lab.exec(
                                 node,

@@ -416,6 +416,19 @@ def timers_and_clocks():
 
 
 @check
+def periodic_alarm_whose_signal_is_pending():
+    def count_ticks():
+        signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])
+        signal.setitimer(signal.ITIMER_REAL, 0.001, 0.01)
+        await_file('go')
+        assert all(signal.sigtimedwait([signal.SIGALRM], 30) for _ in range(3))
+
+    child = fork(count_ticks)
+    yield
+    same(0, status(child))
+
+
+@check
 def locks():
     whole, part = open('whole', 'w'), open('part', 'w')
     fcntl.flock(whole, fcntl.LOCK_EX)

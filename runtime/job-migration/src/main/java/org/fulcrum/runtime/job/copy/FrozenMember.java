@@ -48,6 +48,7 @@ public final class FrozenMember implements ImageWriter.Member {
     private final ProcessId id;
     private final Optional<StayingBody> body;
     private @Nullable ProcessImage captured;
+    private byte[] realTimer = new byte[0];
     private List<byte[]> movedSignals = List.of();
 
     private record StayingBody(int slots, byte[] offer) {}
@@ -155,12 +156,16 @@ public final class FrozenMember implements ImageWriter.Member {
                 frozen.call(HelperSettings::read));
     }
 
-    /** No deputy stays behind, so all timers and pending signals travel. */
+    /**
+     * No deputy stays behind, so all timers and pending signals travel. The timers are read first, so that none expires
+     * unseen.
+     */
     private ProcessImage readWithSignals() {
         ProcessImage read = body.isPresent()
                 ? frozen.call(process -> DeputyCapture.read(process, body.get().slots()))
                 : frozen.capture(record);
         captured = read;
+        realTimer = frozen.call(MemberSettingsCalls::readRealTimer);
         ProcessImage image = frozen.call(process -> read.withOpenMemory(List.of())
                 .withTimers(new ThreadTimers(process).readAll())
                 .withSignalsAndThreads(
@@ -189,7 +194,7 @@ public final class FrozenMember implements ImageWriter.Member {
 
     /** Must follow {@link #capture}. */
     public MemberSettings settings() {
-        return frozen.call(MemberSettingsCalls::read);
+        return frozen.call(process -> MemberSettingsCalls.read(process, realTimer));
     }
 
     /** Asks the process about one of its descriptors. Must follow {@link #capture}. */

@@ -49,15 +49,20 @@ public final class MemberSettingsCalls {
 
     private MemberSettingsCalls() {}
 
-    public static MemberSettings read(TracedProcess process) {
+    /** Returns the struct itimerval of ITIMER_REAL. */
+    public static byte[] readRealTimer(TracedProcess process) {
+        ByteBuffer timer = struct(ITIMERVAL_BYTES);
+        SystemCalls.in(process, process.leader()).require("getitimer", Nr.GETITIMER, 0, timer);
+        return head(timer, ITIMERVAL_BYTES);
+    }
+
+    public static MemberSettings read(TracedProcess process, byte[] realTimer) {
         int pid = process.pid();
         SystemCalls calls = SystemCalls.in(process, process.leader());
         long secureBits = calls.call(Nr.PRCTL, PR_GET_SECUREBITS);
         if (secureBits != 0 && ((secureBits & ~KEEPING_BITS) != 0 || ProcFs.statusMask(pid, "CapPrm") != 0)) {
             throw new IllegalStateException("the target node cannot apply the securebits of process " + pid);
         }
-        ByteBuffer timer = struct(ITIMERVAL_BYTES);
-        calls.require("getitimer", Nr.GETITIMER, 0, timer);
         return new MemberSettings(
                 Integer.parseInt(ProcFs.status(pid, "Umask").orElseThrow(), 8),
                 calls.call(Nr.PERSONALITY, CURRENT_PERSONALITY),
@@ -65,7 +70,7 @@ public final class MemberSettingsCalls {
                 calls.call(Nr.PRCTL, PR_GET_DUMPABLE) == 1,
                 option(calls, PR_GET_CHILD_SUBREAPER) != 0,
                 ResourceLimits.all(pid),
-                head(timer, ITIMERVAL_BYTES),
+                realTimer,
                 ProcFs.statusMask(pid, "CapBnd"),
                 process.threads().stream().map(tid -> readThread(process, tid)).toList(),
                 NumaCalls.read(process));

@@ -8,14 +8,24 @@ public final class TimerValues {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int MICRO_NANOS = 1_000;
 
-    /** Offset of it_value in a struct itimerval or itimerspec. */
+    // Offsets in a struct itimerval or itimerspec.
+    private static final int INTERVAL = 0;
     private static final int VALUE = 16;
 
     private TimerValues() {}
 
     /** Returns a struct itimerval after some time. A timer that has expired meanwhile fires at once. */
     public static byte[] after(byte[] itimerval, long passedNanos) {
-        return shifted(itimerval, MICRO_NANOS, -passedNanos);
+        ByteBuffer times = ByteBuffer.wrap(itimerval.clone()).order(ByteOrder.LITTLE_ENDIAN);
+        // The kernel restarts a periodic ITIMER_REAL only when its signal is taken. Until then its value is 0.
+        if (isZero(times, VALUE) && !isZero(times, INTERVAL)) {
+            times.putLong(VALUE + Long.BYTES, 1);
+        }
+        return shifted(times.array(), MICRO_NANOS, -passedNanos);
+    }
+
+    private static boolean isZero(ByteBuffer times, int at) {
+        return times.getLong(at) == 0 && times.getLong(at + Long.BYTES) == 0;
     }
 
     /** Returns a struct itimerspec with the time at which it expires, in place of the remaining time. */

@@ -18,8 +18,13 @@ class TimerValuesTest {
 
     @Test
     void timerThatIsOffStaysOff() {
-        assertArrayEquals(timer(0, 0), TimerValues.after(timer(0, 0), 5));
+        assertArrayEquals(new byte[32], TimerValues.after(new byte[32], 5));
         assertArrayEquals(timer(0, 0), TimerValues.absolute(timer(0, 0), 5));
+    }
+
+    @Test
+    void periodicAlarmWhoseSignalIsPendingStaysOn() {
+        assertArrayEquals(timer(0, 1), TimerValues.after(timer(0, 0), 5));
     }
 
     @Test
