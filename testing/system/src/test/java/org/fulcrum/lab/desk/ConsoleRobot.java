@@ -200,6 +200,9 @@ final class ConsoleRobot {
                 if (click == MAX_CLICKS) {
                     throw new IllegalStateException("the element got none of " + MAX_CLICKS + " clicks");
                 }
+                if (click > 0) {
+                    System.err.println("repeating a click that has missed " + selector);
+                }
                 pointAt(selector).clickOn();
                 WaitForAsyncUtils.waitForFxEvents();
             }
